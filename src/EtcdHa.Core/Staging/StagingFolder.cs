@@ -248,6 +248,6 @@ internal sealed class StagingFolder
     // Names were validated as RFC 1123 subdomains when the topology was made; a path must not depend on that.
     private string MemberFolder(EtcdMember member)
         => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
-            ? Join(Path, name)
+            ? Join(Path, PortableName.Of(name))
             : throw new EtcdStagingException(EtcdError.StagingMemberNameInvalid, member);
 }

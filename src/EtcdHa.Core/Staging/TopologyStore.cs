@@ -16,36 +16,64 @@ internal static class TopologyStore
     private static EtcdTopology At(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path) ?? "";
-        string AbsolutePath(string file) => file.StartsWith('~') ? file : Path.GetFullPath(file, folder);
-        IReadOnlyList<string>? Absolute(IReadOnlyList<string>? files) => files?.Select(AbsolutePath).ToArray();
+        return MapPaths(topology, file => file.StartsWith('~') ? file : Path.GetFullPath(file, folder)) with { Path = path };
+    }
+
+    // The text for a file at that path. Paths inside the file's git repository, or else inside its folder, become relative and use
+    // slashes, so that the file works in a colleague's checkout on any operating system.
+    private static string TextAt(string path, EtcdTopology topology)
+    {
+        string folder = Path.GetDirectoryName(path)!;
+        string? repository = folder;
+        while (repository is not null && !Path.Exists(Path.Combine(repository, ".git")))
+        {
+            repository = Path.GetDirectoryName(repository);
+        }
+
+        return TopologyFile.Write(MapPaths(topology, file => IsInside(repository ?? folder, file) ? Relative(folder, file) : file));
+
+        static bool IsInside(string root, string file) => Path.IsPathFullyQualified(file)
+            && Path.GetPathRoot(file)!.Equals(Path.GetPathRoot(root), StringComparison.OrdinalIgnoreCase)
+            && Relative(root, file).StartsWith("./", StringComparison.Ordinal);
+
+        // The leading "./" keeps a file named "none" or "~key" from being read as something else.
+        static string Relative(string from, string file)
+        {
+            string relative = Path.GetRelativePath(from, file).Replace(Path.DirectorySeparatorChar, '/');
+            return relative.StartsWith("../", StringComparison.Ordinal) ? relative : "./" + relative;
+        }
+    }
+
+    private static EtcdTopology MapPaths(EtcdTopology topology, Func<string, string> map)
+    {
+        IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files?.Select(map).ToArray();
 
         // $NAME stands for what an environment variable holds, as in ssh_config.
-        string? AbsoluteAgent(string? agent)
-            => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : AbsolutePath(agent);
-        T AbsoluteOptions<T>(T ssh)
+        string? MapAgent(string? agent)
+            => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : map(agent);
+        T MapOptions<T>(T ssh)
             where T : EtcdSshOptions
         {
             EtcdSshOptions options = ssh;
             return (T)(options with
             {
-                IdentityFile = Absolute(ssh.IdentityFile),
-                CertificateFile = Absolute(ssh.CertificateFile),
-                IdentityAgent = AbsoluteAgent(ssh.IdentityAgent),
-                KnownHostsFile = Absolute(ssh.KnownHostsFile),
-                JumpHost = ssh.JumpHost?.Select(AbsoluteTarget).ToArray(),
+                IdentityFile = Map(ssh.IdentityFile),
+                CertificateFile = Map(ssh.CertificateFile),
+                IdentityAgent = MapAgent(ssh.IdentityAgent),
+                KnownHostsFile = Map(ssh.KnownHostsFile),
+                JumpHost = ssh.JumpHost?.Select(MapTarget).ToArray(),
             });
         }
 
-        EtcdSshTarget AbsoluteTarget(EtcdSshTarget target) => AbsoluteOptions(target) with
+        EtcdSshTarget MapTarget(EtcdSshTarget target) => MapOptions(target) with
         {
-            ConfigFile = target.ConfigFile is null or "none" ? target.ConfigFile : AbsolutePath(target.ConfigFile),
+            ConfigFile = target.ConfigFile is null or "none" ? target.ConfigFile : map(target.ConfigFile),
         };
         return topology with
         {
-            Path = path,
-            Ssh = AbsoluteOptions(topology.Ssh),
-            ControlPlane = topology.ControlPlane?.Select(AbsoluteTarget).ToArray(),
-            Members = [.. topology.Members.Select(m => m with { SshTarget = m.SshTarget is null ? null : AbsoluteTarget(m.SshTarget) })],
+            Ssh = MapOptions(topology.Ssh),
+            ControlPlane = topology.ControlPlane?.Select(MapTarget).ToArray(),
+            Members = [.. topology.Members.Select(m => m with { SshTarget = m.SshTarget is null ? null : MapTarget(m.SshTarget) })],
         };
     }
 
@@ -80,7 +108,7 @@ internal static class TopologyStore
         }
 
         // The default API version depends on the Kubernetes version, so a file that spells it out must follow an upgrade.
-        YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TopologyFile.Write(topology)
+        YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
             + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.Differing(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
     }
@@ -112,7 +140,7 @@ internal static class TopologyStore
         topology = Exported(topology);
         if (TryLoad(path) is not { } existing)
         {
-            WorkstationFile.Write(TopologyFile.Write(topology), path, replace);
+            WorkstationFile.Write(TextAt(path, topology), path, replace);
         }
         else if (TopologyFile.Write(Exported(existing)) != TopologyFile.Write(At(path, topology)))
         {

@@ -41,8 +41,8 @@ internal sealed class BackupFiles(string snapshotPath)
     public static BackupFiles NewIn(string folder, EtcdBackup backup)
     {
         string cluster = string.Concat(backup.Cluster.Select(c => char.IsLetterOrDigit(c) || c is '.' or '_' ? c : '-')).TrimStart('.');
-        string name = string.Create(
-            CultureInfo.InvariantCulture, $"{cluster}-{backup.Time.UtcDateTime:yyyy-MM-dd'T'HHmmss'Z'}-r{backup.Revision}");
+        string name = PortableName.Of(string.Create(
+            CultureInfo.InvariantCulture, $"{cluster}-{backup.Time.UtcDateTime:yyyy-MM-dd'T'HHmmss'Z'}-r{backup.Revision}"));
         var files = new BackupFiles(Path.Combine(folder, name + SnapshotExtension));
         for (int i = 2; files.Exist; i++)
         {
@@ -207,7 +207,7 @@ internal sealed class BackupFiles(string snapshotPath)
     private static string RecordIn(string folder) => Path.Combine(folder, "backup.json");
     private static string TopologyIn(string folder) => Path.Combine(folder, "topology.yaml");
     private static string CaIn(string folder) => Path.Combine(folder, "ca.crt");
-    private static string ManifestIn(string folder, string member) => Path.Combine(folder, "manifests", member + ".yaml");
+    private static string ManifestIn(string folder, string member) => Path.Combine(folder, "manifests", PortableName.Of(member) + ".yaml");
 
     private EtcdBackup? ReadRecord()
     {

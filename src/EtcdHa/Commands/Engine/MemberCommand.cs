@@ -64,7 +64,7 @@ public abstract class MemberCommand : AsyncCmdlet
 
     /// <summary>What a member's work is called in ShouldProcess.</summary>
     private protected virtual string TargetOf(MemberWork work) =>
-        IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({Path.Combine(work.StagingPath, work.Member.Name)})";
+        IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({Path.Combine(work.StagingPath, PortableName.Of(work.Member.Name))})";
 
     /// <summary>Refuses a topology before anything is asked or touched.</summary>
     private protected virtual void Check(EtcdTopology topology)

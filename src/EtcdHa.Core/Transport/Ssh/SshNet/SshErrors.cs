@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using EtcdHa.Core.Transport.Ssh.Jump;
 using EtcdHa.Core.Transport.Ssh.Login;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -43,6 +44,8 @@ internal static class SshErrors
                 => NoCommonAlgorithm(cause, target, connection),
             // A host key of an algorithm that was not offered is looked up in SSH.NET's table and not found.
             KeyNotFoundException => NoCommonAlgorithm(cause, target, connection),
+            _ when IsCryptographyFailure(cause)
+                => new EtcdSshException(cause, EtcdError.SshCryptographyFailed, endPoint, Plain(cause.Message)) { Subject = subject },
             _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Plain(cause.Message)) { Subject = subject },
         };
     }
@@ -50,6 +53,9 @@ internal static class SshErrors
     /// <summary>True when a signature or a certificate's dates were wrong, or the key was not to be trusted.</summary>
     public static bool IsUnverified(Exception cause) =>
         cause is SshConnectionException { Message: "Host key could not be verified." };
+
+    private static bool IsCryptographyFailure(Exception cause) => cause is PlatformNotSupportedException or CryptographicException
+        || (cause.InnerException is { } inner && IsCryptographyFailure(inner));
 
     // sshd's words (sshd.c) for whom PerSourcePenalties shut out.
     private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string said)
