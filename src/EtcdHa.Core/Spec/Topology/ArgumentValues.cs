@@ -30,6 +30,7 @@ internal static class ArgumentValues
             $"{a}: etcd wants a whole number there, in bytes or milliseconds, of at least {Numbers[a.Name]}.")),
         .. Elections(topology),
         .. Repeats(topology),
+        .. TlsVersion(topology),
     ];
 
     /// <summary>etcd's tuning guide wants both timers the same on all members.</summary>
@@ -52,6 +53,15 @@ internal static class ArgumentValues
             yield return string.Create(
                 CultureInfo.InvariantCulture,
                 $"{Election} is {election} and {Heartbeat} {heartbeat}: etcd wants the first five times the second, 50000 at most.");
+        }
+    }
+
+    private static IEnumerable<string> TlsVersion(EtcdTopology topology)
+    {
+        if (topology.ExtraArgs.LastOrDefault(a => a.Name == "tls-min-version")?.Value == "TLS1.3")
+        {
+            yield return "tls-min-version=TLS1.3: EtcdHa cannot connect to etcd from Windows 10, Windows Server 2019 and earlier, or "
+                + "macOS, even with -ThroughSsh. PowerShell supports only TLS 1.2 there.";
         }
     }
 

@@ -387,6 +387,17 @@ public sealed class TopologyRulesTests
     public void A_token_that_would_need_quoting_is_refused(string token) =>
         Refused(t => t with { InitialClusterToken = token }, "InitialClusterTokenInvalid");
 
+    [Theory]
+    [InlineData("TLS1.2", 0)]
+    [InlineData("TLS1.3", 1)]
+    public void Requiring_TLS_13_is_a_warning(string version, int warnings)
+    {
+        EtcdTopology topology = Samples.Page() with { InitialClusterToken = "token" };
+
+        Assert.Equal(warnings, TopologyRules.Validate(topology with { ExtraArgs = [new("tls-min-version", version)] }).Warnings.Count);
+        Assert.Equal(warnings, TopologyRules.Validate(topology with { ExtraEnvs = [new("ETCD_TLS_MIN_VERSION", version)] }).Warnings.Count);
+    }
+
     [Fact]
     public void Only_leaving_the_token_out_on_purpose_is_a_warning()
     {

@@ -40,7 +40,7 @@ internal sealed record SshEnvironment(
             : "/etc/ssh/ssh_known_hosts";
         return new SshEnvironment(
             Environment.UserName,
-            Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
+            CurrentHome(),
             system,
             File.Exists)
         {
@@ -51,6 +51,12 @@ internal sealed record SshEnvironment(
             ConfigFiles = new SshConfigFiles(),
         };
     }
+
+    // .NET follows HOME on Unix but ignores USERPROFILE on Windows, so a test or a job could not choose another home folder there.
+    private static string CurrentHome()
+        => OperatingSystem.IsWindows() && Environment.GetEnvironmentVariable("USERPROFILE") is { } home && Path.IsPathFullyQualified(home)
+            ? home
+            : Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
 
     [DllImport("libc", EntryPoint = "getuid")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
