@@ -273,6 +273,7 @@ ETCDHA_LAB_KNOWN_HOSTS=$LAB_STATE/known_hosts
 ETCDHA_LAB_SSH_CONFIG=$LAB_STATE/ssh_config
 ETCDHA_LAB_OPERATOR_PASSWORD_FILE=$LAB_STATE/operator-password
 ETCDHA_TEST_ETCD=$(find "$(images_dir)" -path '*/3.4.*/bin/etcd' 2>/dev/null | head -n 1)
+ETCDHA_TEST_NEWEST_ETCD=$(find "$(images_dir)" -path '*/bin/etcd' 2>/dev/null | sort -V | tail -n 1)
 ETCDHA_LAB_IMAGES=$(xargs <"$(cat "$LAB_STATE/rootfs" 2>/dev/null)/usr/lib/etcdha-lab/images" 2>/dev/null || true)
 LINES
 }

@@ -40,7 +40,8 @@ internal static class ApiServerHealth
         catch (Exception e) when (e is EtcdSshException or EtcdConnectionException or IOException or AuthenticationException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            return $"{url.GetLeftPart(UriPartial.Authority)} does not answer: {(e is AuthenticationException ? e.GetBaseException() : e).Message}";
+            Exception cause = e is AuthenticationException ? e.GetBaseException() : e;
+            return $"{url.GetLeftPart(UriPartial.Authority)} does not answer: {cause.Message}";
         }
     }
 }

@@ -25,7 +25,7 @@ internal static class SshParameters
     /// user's.</summary>
     /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
     public static string[]? Files(PSCmdlet cmdlet, string[]? paths) =>
-        paths?.Select(path => path.Replace(Path.DirectorySeparatorChar, '/') is ['~', '/', ..] inHome ? inHome : FilePaths.New(cmdlet, path))
+        paths?.Select(path => path.Replace(Path.DirectorySeparatorChar, '/') is ['~', '/', ..] home ? home : FilePaths.New(cmdlet, path))
             .ToArray();
 
     /// <summary>Jump hosts: the one word none is an empty list.</summary>
