@@ -134,7 +134,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             gone.Add(path);
         }
 
-        gone.ForEach(File.Delete);
+        gone.ForEach(FileRetry.Delete);
         return gone;
     });
 
@@ -163,7 +163,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             return false;
         }
 
-        Directory.Delete(path);
+        FileRetry.DeleteFolder(path, recursive: false);
         return true;
     });
 
@@ -226,7 +226,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
             if (overwrite || !HardLink.TryCreate(temporary, path))
             {
-                File.Move(temporary, path, overwrite);
+                FileRetry.Move(temporary, path, overwrite);
             }
         }
         catch (IOException) when (!overwrite && File.Exists(path))
@@ -239,7 +239,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
         finally
         {
-            TryDelete(temporary);
+            FileRetry.TryDelete(temporary);
         }
     }
 
@@ -349,18 +349,6 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     }
 
     private static string TemporaryPattern(string path) => $".{Path.GetFileName(path)}.*.tmp";
-
-    private static void TryDelete(string path)
-    {
-        try
-        {
-            File.Delete(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Ignore the cleanup error, because the original error is more useful.
-        }
-    }
 
     private static T Guard<T>(string path, Func<T> action)
     {

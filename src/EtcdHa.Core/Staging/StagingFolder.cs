@@ -269,6 +269,6 @@ internal sealed class StagingFolder
     // The topology has already validated member names as RFC 1123 subdomains. Check again, so that path safety does not depend on that.
     private string MemberFolder(EtcdMember member)
         => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
-            ? Join(Path, name)
+            ? Join(Path, PortableName.Of(name))
             : throw new EtcdStagingException(EtcdError.StagingMemberNameInvalid, member);
 }

@@ -19,6 +19,7 @@ internal sealed class BackupFiles(string snapshotPath)
     public const string SnapshotExtension = ".db";
     private const string FolderExtension = ".cluster";
     private const string PartExtension = ".cluster.part";
+    private const string KeepMarker = ".keep";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -44,8 +45,8 @@ internal sealed class BackupFiles(string snapshotPath)
     public static BackupFiles NewIn(string folder, EtcdBackup backup)
     {
         string cluster = string.Concat(backup.Cluster.Select(c => char.IsLetterOrDigit(c) || c is '.' or '_' ? c : '-')).TrimStart('.');
-        string name = string.Create(
-            CultureInfo.InvariantCulture, $"{cluster}-{backup.Time.UtcDateTime:yyyy-MM-dd'T'HHmmss'Z'}-r{backup.Revision}");
+        string name = PortableName.Of(string.Create(
+            CultureInfo.InvariantCulture, $"{cluster}-{backup.Time.UtcDateTime:yyyy-MM-dd'T'HHmmss'Z'}-r{backup.Revision}"));
         var files = new BackupFiles(Path.Combine(folder, name + SnapshotExtension));
         for (int i = 2; files.Exist; i++)
         {
@@ -66,7 +67,21 @@ internal sealed class BackupFiles(string snapshotPath)
     /// <summary>Returns the temporary folders that interrupted backups left behind more than a day ago.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static IReadOnlyList<string> FindLeftovers(string folder, DateTimeOffset now)
-        => [.. Folders(folder, $".*{PartExtension}").Where(f => Directory.GetLastWriteTimeUtc(f) < now.UtcDateTime.AddDays(-1))];
+        => [.. Folders(folder, $".*{PartExtension}").Where(f => Directory.GetLastWriteTimeUtc(f) < now.UtcDateTime.AddDays(-1))
+            .Where(f => !File.Exists(Path.Combine(f, KeepMarker)))];
+
+    /// <summary>Excludes a temporary folder from <see cref="FindLeftovers"/>, because it holds a complete snapshot.</summary>
+    public static void Keep(string part)
+    {
+        try
+        {
+            File.WriteAllBytes(Path.Combine(part, KeepMarker), []);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The caller's error tells the user where the snapshot is, so it must not be replaced by this one.
+        }
+    }
 
     /// <summary>Returns the path of a temporary folder for a backup in progress.</summary>
     public static string NewPart(string folder) => Path.Combine(folder, $".{Guid.NewGuid():N}{PartExtension}");
@@ -156,8 +171,8 @@ internal sealed class BackupFiles(string snapshotPath)
     {
         string snapshot = backup.IsEncrypted ? path[..^EtcdBackup.EncryptedExtension.Length] : path;
         var files = new BackupFiles(snapshot);
-        File.Delete(files.SnapshotPath);
-        File.Delete(files.EncryptedPath);
+        FileRetry.Delete(files.SnapshotPath);
+        FileRetry.Delete(files.EncryptedPath);
         return DeleteFolder(files.Folder);
     });
 
@@ -179,7 +194,7 @@ internal sealed class BackupFiles(string snapshotPath)
 
     private static bool DeleteFolder(string folder)
     {
-        Directory.Delete(folder, recursive: true);
+        FileRetry.DeleteFolder(folder, recursive: true);
         return true;
     }
 
@@ -201,7 +216,7 @@ internal sealed class BackupFiles(string snapshotPath)
     private static string RecordIn(string folder) => Path.Combine(folder, "backup.json");
     private static string TopologyIn(string folder) => Path.Combine(folder, "topology.yaml");
     private static string CaIn(string folder) => Path.Combine(folder, "ca.crt");
-    private static string ManifestIn(string folder, string member) => Path.Combine(folder, "manifests", member + ".yaml");
+    private static string ManifestIn(string folder, string member) => Path.Combine(folder, "manifests", PortableName.Of(member) + ".yaml");
 
     private EtcdBackup? ReadRecord()
     {

@@ -34,6 +34,7 @@ internal static class ArgumentValues
             $"{a}: etcd requires an integer of at least {Numbers[a.Name]}. Specify bytes or milliseconds without a unit.")),
         .. Elections(topology),
         .. Repeats(topology),
+        .. TlsVersion(topology),
     ];
 
     /// <summary>
@@ -60,6 +61,15 @@ internal static class ArgumentValues
                 CultureInfo.InvariantCulture,
                 $"{Election} is {election} and {Heartbeat} is {heartbeat}. etcd requires an election timeout of at least 5 times the "
                 + $"heartbeat interval, and at most 50000.");
+        }
+    }
+
+    private static IEnumerable<string> TlsVersion(EtcdTopology topology)
+    {
+        if (topology.ExtraArgs.LastOrDefault(a => a.Name == "tls-min-version")?.Value == "TLS1.3")
+        {
+            yield return "tls-min-version=TLS1.3: EtcdHa cannot connect to etcd from Windows 10, Windows Server 2019 and earlier, or "
+                + "macOS, even with -ThroughSsh. PowerShell supports only TLS 1.2 there.";
         }
     }
 

@@ -70,7 +70,7 @@ public abstract class MemberCommand : AsyncCmdlet
 
     /// <summary>Returns the target that ShouldProcess shows for a member.</summary>
     private protected virtual string TargetOf(MemberWork work) =>
-        IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({Path.Combine(work.StagingPath, work.Member.Name)})";
+        IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({Path.Combine(work.StagingPath, PortableName.Of(work.Member.Name))})";
 
     /// <summary>Validates a topology before any prompt or change.</summary>
     private protected virtual void Check(EtcdTopology topology)

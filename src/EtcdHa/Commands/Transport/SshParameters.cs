@@ -27,7 +27,8 @@ internal static class SshParameters
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
     public static string[]? Files(PSCmdlet cmdlet, string[]? paths) =>
-        paths?.Select(path => path.StartsWith("~/", StringComparison.Ordinal) ? path : FilePaths.New(cmdlet, path)).ToArray();
+        paths?.Select(path => path.Replace(Path.DirectorySeparatorChar, '/') is ['~', '/', ..] home ? home : FilePaths.New(cmdlet, path))
+            .ToArray();
 
     /// <summary>Returns the jump hosts, or an empty list for the single value none.</summary>
     public static EtcdSshTarget[]? JumpHosts(EtcdSshTarget[]? hosts) =>

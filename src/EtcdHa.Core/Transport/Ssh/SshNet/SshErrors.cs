@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using EtcdHa.Core.Transport.Ssh.Jump;
 using EtcdHa.Core.Transport.Ssh.Login;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -43,6 +44,8 @@ internal static class SshErrors
                 => NoCommonAlgorithm(cause, target, connection),
             // SSH.NET throws KeyNotFoundException if the host key uses an algorithm that was not offered.
             KeyNotFoundException => NoCommonAlgorithm(cause, target, connection),
+            _ when IsCryptographyFailure(cause)
+                => new EtcdSshException(cause, EtcdError.SshCryptographyFailed, endPoint, Plain(cause.Message)) { Subject = subject },
             _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Plain(cause.Message)) { Subject = subject },
         };
     }
@@ -52,6 +55,9 @@ internal static class SshErrors
     /// </summary>
     public static bool IsUnverified(Exception cause) =>
         cause is SshConnectionException { Message: "Host key could not be verified." };
+
+    private static bool IsCryptographyFailure(Exception cause) => cause is PlatformNotSupportedException or CryptographicException
+        || (cause.InnerException is { } inner && IsCryptographyFailure(inner));
 
     // Recognizes the message that sshd (sshd.c) sends to a client that PerSourcePenalties has blocked.
     private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string said)
