@@ -22168,7 +22168,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one row for each check and host, the most severe first. An unreachable host gets one row with the reason, and the other hosts are still checked.</maml:para>
+      <maml:para>Problems come first, followed by one row per host that counts the passed checks. -Detailed returns every check. An unreachable host gets one row with the reason, and the other hosts are still checked.</maml:para>
       <maml:para>The severity Error means that the cluster cannot be built or would lose data. Warning means that the cluster can be built, but you should review the finding. Each row includes a remedy. about_EtcdHa_Errors explains the ErrorId of a row.</maml:para>
       <maml:para>The system checks cover SSH, sudo, the shell, systemd, the member's address, swap, the host name (which is part of the pod name), cgroups, inotify limits, SELinux and AppArmor. The clock is compared with the median of all hosts, corrected for the response time.</maml:para>
       <maml:para>The software checks cover the kubelet and its version, kubeadm (if needed), the container runtime and its cgroup driver, the etcd image and the sandbox image.</maml:para>
