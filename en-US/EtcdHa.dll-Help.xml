@@ -2014,7 +2014,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Repair a member whose data differs ----------</maml:title>
-        <dev:code>$topology | Compare-EtcdData | Where-Object State -eq Differs | Repair-EtcdMember</dev:code>
+        <dev:code>$topology | Compare-EtcdData | Where-Object State -eq Inconsistent | Repair-EtcdMember</dev:code>
         <dev:remarks>
           <maml:para>Prompts for confirmation before the repair.</maml:para>
           <maml:para></maml:para>
@@ -4628,7 +4628,7 @@
     <maml:description>
       <maml:para>The cmdlet returns one string for all clusters. With -Path, it writes a file instead and replaces any existing file atomically.</maml:para>
       <maml:para>A cmdlet cannot set $LASTEXITCODE, so the string has an ExitCode property for monitoring plugins. 0 means that all clusters are Ok. 1 (warning) means that a cluster is Degraded or AtRisk. 2 (critical) means that a cluster has lost its quorum or has an alarm. 3 (unknown) means that a cluster is Unknown and none is critical, or that there was no input.</maml:para>
-      <maml:para>JSON: schemaVersion stays 1 as long as keys are only added. clusters has one object for each cluster, the most severe first. Its keys are cluster (the name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, spareFailures, leader, versions, advisories, dbSize, dbSizeQuota (bytes), lag (entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (of the query). Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</maml:para>
+      <maml:para>JSON: schemaVersion stays 1 as long as keys are only added. clusters has one object for each cluster, the most severe first. Its keys are cluster (the name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize, dbSizeQuota (bytes), lag (entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (of the query). Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</maml:para>
       <maml:para>Prometheus: the gauges are named etcdha_cluster_… and have the labels cluster and endpoint. Unknown values have no sample. etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use etcdha_cluster_checked_timestamp_seconds to detect a file that is no longer updated.</maml:para>
       <maml:para>Nagios: the first line has the number of clusters in each state. Its performance data has the lowest fault tolerance, the largest lag, the fullest database, and the days until the first certificate expires. With several clusters, one more line follows for each cluster that is not Ok.</maml:para>
       <maml:para>See about_EtcdHa_UnattendedJobs.</maml:para>
@@ -5825,7 +5825,7 @@
       <maml:para>The API servers are those on the topology's control plane hosts. If the topology lists none, a warning says that their certificate was not checked.</maml:para>
       <maml:para>The cmdlet needs no quorum and no client certificate, so it works when all certificates have expired. Private keys stay on the hosts; a host reports only whether a key matches its certificate.</maml:para>
       <maml:para>A host that cannot be inspected causes an error. A member that does not respond is returned as a row. Neither delays the other results for longer than -Timeout.</maml:para>
-      <maml:para>State is the most severe of the Findings, such as Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch or ServedDiffers. ServedDiffers means that the file was renewed but the process still presents another certificate.</maml:para>
+      <maml:para>State is the most severe of the Findings, such as Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch or ServedMismatch. ServedMismatch means that the file was renewed but the process still presents another certificate.</maml:para>
       <maml:para>etcd checks certificates only when a connection is opened. A cluster with expired certificates can therefore stay healthy until its members reconnect.</maml:para>
       <maml:para>See about_EtcdHa_RenewExpiredCertificates.</maml:para>
     </maml:description>
@@ -6200,7 +6200,7 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdFoundCertificate</maml:name>
+          <maml:name>EtcdHa.EtcdCertificateStatus</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
@@ -6826,7 +6826,7 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdContainerImage</maml:name>
+          <maml:name>EtcdHa.EtcdImageReference</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
@@ -8121,7 +8121,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet reads the host keys without logging in, and never writes to known_hosts. It returns one object for each key (Ed25519, ECDSA and RSA), with its SHA-256 fingerprint and its status in known_hosts: Known, Unknown, Changed, Revoked or, for a certificate, Invalid.</maml:para>
-      <maml:para>A host certificate is returned as an additional object. AuthorityFingerprint identifies its CA. Principals, ValidAfter and ValidBefore show for which hosts and when it is valid. Problem shows why it is not accepted, if applicable. Its KnownHostsLine trusts the CA, not only one key, so first get the CA's fingerprint from its owner.</maml:para>
+      <maml:para>A host certificate is returned as an additional object. CaFingerprint identifies its CA. Principals, ValidAfter and ValidBefore show for which hosts and when it is valid. Problem shows why it is not accepted, if applicable. Its KnownHostsLine trusts the CA, not only one key, so first get the CA's fingerprint from its owner.</maml:para>
       <maml:para>The keys are received over the network and are not verified. Before you add a KnownHostsLine to known_hosts, compare the fingerprint with the output of 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' on the host's console.</maml:para>
       <maml:para>Each key needs a separate connection. sshd 9.8 and later temporarily blocks clients that often connect without logging in (PerSourcePenalties). After several runs in a row, wait a minute.</maml:para>
       <maml:para>The cmdlet verifies and logs in to jump hosts as usual, but does not log in to the target host.</maml:para>
@@ -11868,7 +11868,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet reads the metrics over SSH, because etcd exposes them only on the host (http://127.0.0.1:2381/metrics). It changes nothing.</maml:para>
-      <maml:para>The disk limits come from the etcd FAQ and apply to the 99th percentile: 10 ms to sync a log entry (LogSync) and 25 ms to commit a database batch (DatabaseCommit). Slower disks cause leader changes. A faster, dedicated disk helps.</maml:para>
+      <maml:para>The disk limits come from the etcd FAQ and apply to the 99th percentile: 10 ms to sync a log entry (WalFsync) and 25 ms to commit a database batch (BackendCommit). Slower disks cause leader changes. A faster, dedicated disk helps.</maml:para>
       <maml:para>The other limits come from etcd's alert rules (contrib/mixin): a round trip of 150 ms to another member (PeerRoundTrip), 4 leader changes and 5 failed writes in 15 minutes, and 95% of the quota (DatabaseSize; see Optimize-EtcdDatabase). Pending writes and slow requests have no limit, but they should not increase.</maml:para>
       <maml:para>By default, counters cover the time since etcd started and are shown as an average per 15 minutes. Use -Interval to measure current values.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
@@ -12105,7 +12105,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Measure the current disk latency ----------</maml:title>
-        <dev:code>$topology | Measure-EtcdCluster -Interval 10 | Where-Object Metric -eq LogSync</dev:code>
+        <dev:code>$topology | Measure-EtcdCluster -Interval 10 | Where-Object Metric -eq WalFsync</dev:code>
         <dev:remarks>
           <maml:para>Measures for ten seconds and returns one row for each member.</maml:para>
           <maml:para></maml:para>
@@ -23484,7 +23484,7 @@
     <maml:description>
       <maml:para>The cmdlet checks every database page and the SHA-256 checksum at the end of the file. etcdctl snapshot status does not check that checksum.</maml:para>
       <maml:para>Integrity is Verified if the file is exactly what etcd wrote. Unsealed means that the database is intact but has no checksum, for example because it was copied from a data directory. Invalid means that the file is damaged; Findings shows where.</maml:para>
-      <maml:para>With -Topology, the cmdlet compares the snapshot with the running members' hash of the same revision. LiveProof is then Proven, Different or NoLongerPossible. NoLongerPossible means that the members have compacted that revision; it does not indicate a problem with the file.</maml:para>
+      <maml:para>With -Topology, the cmdlet compares the snapshot with the running members' hash of the same revision. HashCheck is then Match, Mismatch or Compacted. Compacted means that the members have compacted that revision; it does not indicate a problem with the file.</maml:para>
       <maml:para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that host's etcd binary. It checks the hash and the keys, tests a write, and then stops and removes the temporary etcd.</maml:para>
       <maml:para>Only root on that host can reach the temporary etcd, and the running member is not affected. /var/lib on the host needs free space of twice the snapshot size plus 1 GiB.</maml:para>
       <maml:para>Use Format-List to see all details: members, alarms, versions, and the hashes that snapshot status and endpoint hashkv report.</maml:para>
@@ -23567,7 +23567,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if every file is verified, LiveProof is not Different (with -Topology), and etcd returned the snapshot's data (with -Boot).</maml:para>
+            <maml:para>Returns one Boolean instead of rows. It is $true if every file is verified, HashCheck is not Mismatch (with -Topology), and etcd returned the snapshot's data (with -Boot).</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23674,7 +23674,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if every file is verified, LiveProof is not Different (with -Topology), and etcd returned the snapshot's data (with -Boot).</maml:para>
+            <maml:para>Returns one Boolean instead of rows. It is $true if every file is verified, HashCheck is not Mismatch (with -Topology), and etcd returned the snapshot's data (with -Boot).</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23794,7 +23794,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if every file is verified, LiveProof is not Different (with -Topology), and etcd returned the snapshot's data (with -Boot).</maml:para>
+          <maml:para>Returns one Boolean instead of rows. It is $true if every file is verified, HashCheck is not Mismatch (with -Topology), and etcd returned the snapshot's data (with -Boot).</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -23872,7 +23872,7 @@
         <maml:title>---------- Example 2: Compare snapshots with the running cluster ----------</maml:title>
         <dev:code>Test-EtcdSnapshot ./backups/*.db -Topology ./etcd.yaml</dev:code>
         <dev:remarks>
-          <maml:para>LiveProof is Proven if the snapshot matches the data of the cluster.</maml:para>
+          <maml:para>HashCheck is Match if the snapshot matches the data of the cluster.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -23880,7 +23880,7 @@
         <maml:title>---------- Example 3: Test that etcd starts from the newest backup ----------</maml:title>
         <dev:code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</dev:code>
         <dev:remarks>
-          <maml:para>IsSameData is true if the temporary etcd returned the same data as the file contains.</maml:para>
+          <maml:para>HasSameData is true if the temporary etcd returned the same data as the file contains.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -24294,7 +24294,7 @@
     <command:returnValues>
       <command:returnValue>
         <dev:type>
-          <maml:name>EtcdHa.EtcdUpdateCheck</maml:name>
+          <maml:name>EtcdHa.EtcdUpgradeCheck</maml:name>
           <maml:uri />
         </dev:type>
         <maml:description>
@@ -26197,18 +26197,18 @@
     </command:details>
     <maml:description>
       <maml:para>A rotation has three phases. Each phase starts only after test connections with a client certificate from each CA give the expected result on every member.</maml:para>
-      <maml:para>Trust creates a new CA and makes every member trust both CAs. The members restart one at a time, the leader last.</maml:para>
-      <maml:para>Leaves reissues all member certificates from the new CA, without a restart.</maml:para>
-      <maml:para>Drop makes every member trust only the new CA, with another restart, and deletes the key of the old CA.</maml:para>
+      <maml:para>TrustBoth creates a new CA and makes every member trust both CAs. The members restart one at a time, the leader last.</maml:para>
+      <maml:para>Reissue reissues all member certificates from the new CA, without a restart.</maml:para>
+      <maml:para>RemoveOldCa makes every member trust only the new CA, with another restart, and deletes the key of the old CA.</maml:para>
       <maml:para>A rotation starts only if the cluster is healthy. The cmdlet first saves a verified snapshot in the staging folder. The snapshot contains every secret of the cluster. At the end, the cmdlet verifies that all members have the same data.</maml:para>
       <maml:para>Progress is recorded in the staging folder. To resume an interrupted or failed rotation, run the same command on any workstation that has the folder. Until the last phase has finished, -Undo rolls back to the old CA.</maml:para>
       <maml:para>If the key of the old CA is on a host and not in the staging folder, it stays on the host as ca.key.etcdha-old until the rotation ends. From the second phase on, -Undo needs that key. Copy it into the staging folder as pki/etcd/old-ca.key.</maml:para>
       <maml:para>If the CA has already expired, the members reject all clients and soon reject each other. The cmdlet then makes all changes in one step. It restarts all members together, and then the API servers.</maml:para>
       <maml:para>The API servers on the topology's control plane hosts get new files in each phase. An API server reads the CA only at startup, so the second phase first restarts them, one at a time. The cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml and waits until the new process answers /readyz.</maml:para>
       <maml:para>If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. If an API server is not a static pod, the rotation stops so that you can restart it yourself. An API server trusts the old CA until its first restart after the third phase (Update-EtcdExternalConfig -Restart).</maml:para>
-      <maml:para>Other clients must trust the new CA before the second phase, and must have a certificate from it before the third phase. Use -Phase Trust to get the new CA first.</maml:para>
+      <maml:para>Other clients must trust the new CA before the second phase, and must have a certificate from it before the third phase. Use -Phase TrustBoth to get the new CA first.</maml:para>
       <maml:para>The cmdlet reports connected clients by address, and an API server on a member's host by that host. It refuses to run the second or third phase until each client is named with -KnownClient or listed in the topology. After the third phase has started, the same applies to -Undo. If the topology lists no control plane hosts, a warning says so.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdAuthorityUpdate for each phase and member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The result is one EtcdOperation. Its Details are one EtcdCaRotationResult for each phase and member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_RotateCa.</maml:para>
     </maml:description>
     <command:syntax>
@@ -26233,13 +26233,13 @@
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">All</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Trust</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Leaves</command:parameterValue>
-            <command:parameterValue required="true" variableLength="false">Drop</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">TrustBoth</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">Reissue</command:parameterValue>
+            <command:parameterValue required="true" variableLength="false">RemoveOldCa</command:parameterValue>
           </command:parameterValueGroup>
-          <command:parameterValue required="true" variableLength="false">EtcdAuthorityPass</command:parameterValue>
+          <command:parameterValue required="true" variableLength="false">EtcdCaRotationPhase</command:parameterValue>
           <dev:type>
-            <maml:name>EtcdAuthorityPass</maml:name>
+            <maml:name>EtcdCaRotationPhase</maml:name>
             <maml:uri />
           </dev:type>
           <dev:defaultValue>All</dev:defaultValue>
@@ -26555,9 +26555,9 @@
         <maml:description>
           <maml:para>The phase to run: either the phase that was started last, or the next phase. By default, all remaining phases run.</maml:para>
         </maml:description>
-        <command:parameterValue required="true" variableLength="false">EtcdAuthorityPass</command:parameterValue>
+        <command:parameterValue required="true" variableLength="false">EtcdCaRotationPhase</command:parameterValue>
         <dev:type>
-          <maml:name>EtcdAuthorityPass</maml:name>
+          <maml:name>EtcdCaRotationPhase</maml:name>
           <maml:uri />
         </dev:type>
         <dev:defaultValue>All</dev:defaultValue>
@@ -26740,7 +26740,7 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Rotate the CA one phase at a time ----------</maml:title>
-        <dev:code>$topology | Update-EtcdCertificateAuthority -Phase Trust</dev:code>
+        <dev:code>$topology | Update-EtcdCertificateAuthority -Phase TrustBoth</dev:code>
         <dev:remarks>
           <maml:para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Phase.</maml:para>
           <maml:para></maml:para>

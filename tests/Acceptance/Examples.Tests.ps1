@@ -5,7 +5,7 @@ BeforeDiscovery {
     Import-Module EtcdHa
     # Left out: what needs more than a lab has, somebody who answers, or ends what the others use.
     $leftOut = '10\.0\.0\.10|registry\.example|crio\.sock', # a control plane, a registry, CRI-O
-        '(Test|Update)-EtcdExternalConfig|-Phase Trust', # a topology that lists a control plane
+        '(Test|Update)-EtcdExternalConfig|-Phase TrustBoth', # a topology that lists a control plane
         '-ExcludeCaKey|-KubeletSetting', # the first build of another cluster
         ':2222|lab_ssh_config|/etcd -Host|EtcdCluster ubuntu', # an sshd, a configuration and a key of their own
         'Get-Credential|Restart-Computer|signed|openssl', # a person, a CA elsewhere

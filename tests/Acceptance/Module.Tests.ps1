@@ -53,7 +53,7 @@ Describe 'Bad input' {
         @{ Id = 'MemberNameDuplicate'; Call = { (New-EtcdMember a 10.0.0.6), (New-EtcdMember a 10.0.0.7), (New-EtcdMember b 10.0.0.8) | New-EtcdTopology } }
         @{ Id = 'MemberAddressDuplicate'; Call = { (New-EtcdMember a 10.0.0.6), (New-EtcdMember b 10.0.0.6), (New-EtcdMember c 10.0.0.8) | New-EtcdTopology } }
         @{ Id = 'MemberAddressFamilyMixed'; Call = { (New-EtcdMember a 10.0.0.6), (New-EtcdMember b fd00::7), (New-EtcdMember c 10.0.0.8) | New-EtcdTopology } }
-        @{ Id = 'KubernetesVersionUnknown'; Call = { New-EtcdMember a 10.0.0.6 | New-EtcdTopology -KubernetesVersion v9.9.9 } }
+        @{ Id = 'KubernetesVersionUnsupported'; Call = { New-EtcdMember a 10.0.0.6 | New-EtcdTopology -KubernetesVersion v9.9.9 } }
     ) {
         $failure = $Call | Should -Throw -PassThru
         $failure.FullyQualifiedErrorId | Should -BeLike "$Id,*"

@@ -247,7 +247,7 @@ Describe 'Errors of hosts' {
     It 'tells <Id> apart by type' -ForEach @(
         @{ Id = 'SshHostUnreachable'; Type = 'EtcdHa.EtcdSshException'; Target = { New-EtcdSshTarget $address -Port 2 -UserName ubuntu @keys } }
         @{ Id = 'SshHostKeyUnknown'; Type = 'EtcdHa.EtcdSshHostKeyException'; Target = { New-EtcdSshTarget $address -UserName ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile (Join-Path $TestDrive 'none') } }
-        @{ Id = 'SshLoginRefused'; Type = 'EtcdHa.EtcdSshAuthenticationException'; Target = { New-EtcdSshTarget $address -UserName nobody @keys } }
+        @{ Id = 'SshAuthenticationFailed'; Type = 'EtcdHa.EtcdSshAuthenticationException'; Target = { New-EtcdSshTarget $address -UserName nobody @keys } }
         @{ Id = 'SudoPasswordRequired'; Type = 'EtcdHa.EtcdSudoException'; Target = { New-EtcdSshTarget $address -UserName operator @keys } }
     ) {
         $address = $topology.Members[0].Address

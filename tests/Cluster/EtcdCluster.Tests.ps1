@@ -36,7 +36,7 @@ Describe 'The cluster' -Tag ReadOnly {
     It 'has a leader, and goes on when a member is lost' {
         $quorum.HasQuorum | Should -BeTrue -Because "$($quorum.Summary)"
         $quorum.Leader | Should -Not -BeNullOrEmpty
-        if ($quorum.Voters -gt 2) { $quorum.SpareFailures | Should -BeGreaterThan 0 -Because "$($quorum.Summary)" }
+        if ($quorum.Voters -gt 2) { $quorum.FaultTolerance | Should -BeGreaterThan 0 -Because "$($quorum.Summary)" }
     }
 
     It 'has no other members than the topology' {

@@ -96,7 +96,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         CancellationToken cancellationToken, bool areCutOff = false, EtcdQuorumStep step = EtcdQuorumStep.Restart)
         => quorumGuard.RollAsync(
             members, disrupt, Events.HostFailed,
-            (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberNotDisturbed, member, failed.Name)),
+            (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name)),
             cancellationToken, areCutOff, step);
 
     /// <summary>Observes the hosts of a request in parallel.</summary>

@@ -24,7 +24,7 @@ internal sealed class ClusterGuard(
     TimeProvider clock) : IHostGuard
 {
     // A command that takes its locks this soon has not waited for a confirmation, so a second inspection would find the same.
-    private static readonly TimeSpan StillCurrent = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
 
@@ -71,7 +71,7 @@ internal sealed class ClusterGuard(
     /// Completes the bookkeeping of earlier runs: records the cluster ID, and removes the working files of a finished restore. Must not be
     /// called with -WhatIf.
     /// </summary>
-    public async Task SettleAsync(HostRun run, CancellationToken cancellationToken)
+    public async Task FinishBookkeepingAsync(HostRun run, CancellationToken cancellationToken)
     {
         if (topology.ClusterId is null && _facts is { IsBootstrapped: true, Staged.Topology: not null })
         {
@@ -84,7 +84,7 @@ internal sealed class ClusterGuard(
             {
                 HostSession session = await hosts.OpenAsync(host.Member, cancellationToken);
                 session.Begin(run);
-                await RestoreMark.RemoveFolderAsync(session, topology, cancellationToken);
+                await RestoreRecord.RemoveFolderAsync(session, topology, cancellationToken);
                 await session.ReleaseLockAsync();
             }
         }
@@ -97,7 +97,7 @@ internal sealed class ClusterGuard(
         bool isFirstLock = !_hasLocked;
         _hasLocked = true;
         EtcdMember[] connected = [.. topology.Members.Where(hosts.IsConnected)];
-        bool isCurrent = clock.GetElapsedTime(_inspectedAt) < StillCurrent && connected.All(m => _facts.Hosts.Any(h => h.Member == m));
+        bool isCurrent = clock.GetElapsedTime(_inspectedAt) < InspectionMaxAge && connected.All(m => _facts.Hosts.Any(h => h.Member == m));
         if (isFirstLock && !isCurrent)
         {
             await CheckAsync(connected, cancellationToken);
@@ -154,7 +154,7 @@ internal sealed class ClusterGuard(
         {
             Topology = staged,
             HasCaKey = File.Exists(folder.CaKeyPath),
-            IsRotatingCa = new StagedRotation(folder).Begun is not null,
+            IsRotatingCa = new StagedRotation(folder).CurrentPhase is not null,
             Ca = StagedMember.ReadCertificate(folder, folder.CaCertificatePath),
             Leaves = (from member in topology.Members
                       from name in KubeadmCertificates.LeafNames
@@ -164,7 +164,7 @@ internal sealed class ClusterGuard(
         };
 
         // An interrupted rename has staged the member's newest certificates under the new name.
-        EtcdMember StagedAs(EtcdMember member) => request.Operation is ClusterOperation.ChangeMember && request.IsAimedAt(member)
+        EtcdMember StagedAs(EtcdMember member) => request.Operation is ClusterOperation.ChangeMember && request.IsTarget(member)
             && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
     }

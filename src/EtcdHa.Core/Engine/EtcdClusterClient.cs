@@ -69,7 +69,7 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
     /// Returns the earliest expiry time of the CA and the members' peer certificates. The health check covers the server certificates.
     /// </summary>
     /// <param name="patience">Limits the wait. Certificates that were not received before cancellation are ignored.</param>
-    public async Task<DateTimeOffset?> FirstCertificateEndAsync(EtcdTopology topology, CancellationToken patience)
+    public async Task<DateTimeOffset?> EarliestCertificateExpiryAsync(EtcdTopology topology, CancellationToken patience)
     {
         EtcdAccess access = await AccessAsync(topology, patience);
         DateTimeOffset?[] peers = await Task.WhenAll(

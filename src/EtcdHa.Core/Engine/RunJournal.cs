@@ -86,7 +86,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
         EtcdRunJournal? earlier = WorkstationJournal.Read(stagingPath).FirstOrDefault(r => r.RunId != Identity.RunId);
         _journal = WorkstationJournal.Open(stagingPath);
         if (earlier is { State: EtcdRunState.Interrupted or EtcdRunState.Running }
-            && !WorkstationJournal.WasNoted(stagingPath, earlier.RunId))
+            && !WorkstationJournal.WasInterruptionReported(stagingPath, earlier.RunId))
         {
             hostRun.Log.Warning(RunText.Interrupted(earlier with { State = EtcdRunState.Interrupted }));
             _journal.Add(Line("noted") with { RunId = earlier.RunId });

@@ -19,7 +19,7 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
     /// </summary>
     public IReadOnlyList<EtcdPlanStepResult> ResultsWithSkipped =>
     [
-        .. Steps.Select(step => _results.GetValueOrDefault(step.Number) ?? GivenUp(step, "the run ended before this step", null)),
+        .. Steps.Select(step => _results.GetValueOrDefault(step.Number) ?? AbortedResult(step, "the run ended before this step", null)),
     ];
 
     /// <summary>Returns the steps on a member's host that have not ended yet.</summary>
@@ -36,10 +36,10 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
     public void AlreadyDone(EtcdPlanStep step) => End(ResultOf(step, EtcdPlanStepOutcome.AlreadyDone, step.After.Sha256));
 
     /// <summary>Ends steps that did not complete. Started steps are marked as failed, and the others as skipped.</summary>
-    public void GiveUp(IEnumerable<EtcdPlanStep> steps, string reason, Exception? error = null)
-        => steps.ToList().ForEach(step => End(GivenUp(step, reason, error)));
+    public void Abort(IEnumerable<EtcdPlanStep> steps, string reason, Exception? error = null)
+        => steps.ToList().ForEach(step => End(AbortedResult(step, reason, error)));
 
-    private EtcdPlanStepResult GivenUp(EtcdPlanStep step, string reason, Exception? error) => _started.ContainsKey(step.Number)
+    private EtcdPlanStepResult AbortedResult(EtcdPlanStep step, string reason, Exception? error) => _started.ContainsKey(step.Number)
         ? ResultOf(step, EtcdPlanStepOutcome.Failed, null) with { ErrorId = (error as EtcdHaException)?.ErrorId, Error = reason }
         : ResultOf(step, EtcdPlanStepOutcome.Skipped, null) with { Error = reason };
 

@@ -10,11 +10,11 @@ namespace EtcdHa.Core.Host;
 /// </summary>
 /// <param name="HasCaKey">Whether the host has the CA's private key.</param>
 /// <param name="Schedule">The schedule of the host's backup timer; null if it has none.</param>
-internal sealed record AppliedDecisions(bool HasCaKey, EtcdBackupScheduleSettings? Schedule)
+internal sealed record AppliedSettings(bool HasCaKey, EtcdBackupScheduleSettings? Schedule)
 {
-    public static AppliedDecisions None { get; } = new(HasCaKey: false, Schedule: null);
+    public static AppliedSettings None { get; } = new(HasCaKey: false, Schedule: null);
 
-    public static HostQuery<AppliedDecisions> Query(EtcdTopology topology)
+    public static HostQuery<AppliedSettings> Query(EtcdTopology topology)
     {
         string key = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaKeyFile);
         return new(

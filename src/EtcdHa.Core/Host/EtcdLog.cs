@@ -47,7 +47,7 @@ internal static partial class EtcdLog
                 lines = Since(lines, DateTimeOffset.FromUnixTimeSeconds(now) - age);
             }
 
-            return LastWords(lines, answer.Of(processes).Any(p => p.IsOf(topology, member)));
+            return LastErrors(lines, answer.Of(processes).Any(p => p.IsOf(topology, member)));
         }
     }
 
@@ -61,7 +61,7 @@ internal static partial class EtcdLog
     /// <param name="lines">The log's lines, oldest first.</param>
     /// <param name="isRunning">Whether etcd is running. If it is, only error messages are returned.</param>
     /// <returns>At most two lines, joined by <c>"; "</c>; empty when there are none.</returns>
-    public static string LastWords(IEnumerable<string> lines, bool isRunning)
+    public static string LastErrors(IEnumerable<string> lines, bool isRunning)
     {
         (Level Level, string Text)[] said = [.. lines.Select(l => Parse(Unwrap(l))).Where(l => l.Text.Length > 0)];
         Level worst = said.Length == 0 ? Level.Other : said.Max(l => l.Level);

@@ -49,7 +49,7 @@ internal sealed record EtcdProcess(
     /// <summary>
     /// A query that returns as soon as any etcd process exists on the host, or after two seconds. It only waits and verifies nothing.
     /// </summary>
-    public static HostQuery Appearance { get; } = new(PosixShell.Uptime + """
+    public static HostQuery WaitForAny { get; } = new(PosixShell.Uptime + """
         uptime
         deadline=$((up + 2))
         while uptime; [ "$up" -lt "$deadline" ]; do

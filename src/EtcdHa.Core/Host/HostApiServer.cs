@@ -51,7 +51,7 @@ internal sealed record HostApiServer(
                 .. answer.Rows("server", 3).Select(f => new ApiServerProcess(
                     int.Parse(f[0], CultureInfo.InvariantCulture),
                     long.Parse(f[1], CultureInfo.InvariantCulture),
-                    ApiServerManifest.ServersOf(f[2].Split('\x1f', StringSplitOptions.RemoveEmptyEntries).Select(RemoteText.Visible)))),
+                    ApiServerManifest.ServersOf(f[2].Split('\x1f', StringSplitOptions.RemoveEmptyEntries).Select(RemoteText.Sanitize)))),
             ],
             answer.State.Units[MemberSteps.KubeletUnit].IsRunning);
     }

@@ -38,7 +38,7 @@ internal sealed record HostEtcd(
     public bool MayRun => Own.Count > 0 || Manifest is not null;
 
     /// <summary>Whether the host has no etcd process, no manifest and no data, so that no member can start there.</summary>
-    public bool IsNone => !MayRun && Data.Owner == EtcdDataOwner.None;
+    public bool IsEmpty => !MayRun && Data.Owner == EtcdDataOwner.None;
 
     /// <summary>The contents of the manifest's volumes.</summary>
     public ManifestVolumes Volumes { get; init; } = ManifestVolumes.None;

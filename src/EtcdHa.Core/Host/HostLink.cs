@@ -40,9 +40,9 @@ internal sealed class HostLink(ISshConnector connector, ResolvedSshTarget target
             RemoteShell shell = new(transport, target.ToString(), _sudo);
             try
             {
-                if (broken is { Lost.Count: > 0 })
+                if (broken is { OrphanedMarkers.Count: > 0 })
                 {
-                    await shell.EndAsync(broken.Lost, cancellationToken);
+                    await shell.EndAsync(broken.OrphanedMarkers, cancellationToken);
                 }
             }
             catch

@@ -47,6 +47,6 @@ internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(S
         Text = Text + string.Concat(scripts.Select(known.Parts.GetValueOrDefault)),
     };
 
-    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public T Of<T>(HostQuery<T> query) => query.Read(this);
 }

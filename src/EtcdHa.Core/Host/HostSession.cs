@@ -11,9 +11,9 @@ namespace EtcdHa.Core.Host;
 
 /// <summary>
 /// A session with one member's host. It queries the host, changes it under the host's lock, and retries after a dropped connection
-/// (<see cref="DropPolicy"/>).
+/// (<see cref="ReconnectPolicy"/>).
 /// </summary>
-internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropPolicy policy, OperationLog log) : IAsyncDisposable
+internal sealed class HostSession(HostLink link, ResolvedSshTarget target, ReconnectPolicy policy, OperationLog log) : IAsyncDisposable
 {
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PlaceTimeout = TimeSpan.FromSeconds(120);
@@ -37,10 +37,10 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: thrown before connecting.</exception>
     public static async Task<HostSession> OpenAsync(
         ISshConnector connector, ResolvedSshTarget target, HostRun? run, CancellationToken cancellationToken,
-        OperationLog? log = null, DropPolicy? policy = null)
+        OperationLog? log = null, ReconnectPolicy? policy = null)
     {
         HostLink link = new(connector, target);
-        policy ??= DropPolicy.Default;
+        policy ??= ReconnectPolicy.Default;
         HostSession session = new(link, target, policy, log ?? run?.Log ?? OperationLog.Silent);
         if (run is not null)
         {
@@ -73,7 +73,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     /// <param name="known">An earlier response that is still valid. Its results are reused; if it covers all queries, the host is not
     /// contacted.</param>
     /// <exception cref="EtcdSudoException">The queries need root, and sudo refused.</exception>
-    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public async Task<HostAnswer> QueryAsync(
         IEnumerable<HostQuery> queries, CancellationToken cancellationToken, bool mayFail = false, HostAnswer? known = null)
     {
@@ -101,7 +101,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     /// attempts succeeds.
     /// </summary>
     /// <param name="cancellationToken">Cancels the transfer. It does not interrupt the renames that follow a complete transfer.</param>
-    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>, <c>HostReadOnly</c>, <c>HostFileSystemsDiffer</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>, <c>HostFileSystemReadOnly</c>, <c>HostFileSystemMismatch</c>.</exception>
     public async Task PlaceAsync(IReadOnlyList<StepChange> changes, HostState state, CancellationToken cancellationToken)
     {
         HostStep[] desired = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep).Select(c => c.Step)];
@@ -133,11 +133,11 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     /// <summary>
     /// Reports and cleans up an interrupted run that the last query found, for the case that this run has nothing to change.
     /// </summary>
-    public Task EndEarlierRunAsync(CancellationToken cancellationToken)
-        => _lock is not null && _openRun is { Length: > 0 } ? _lock.EndEarlierRunAsync(_openRun, cancellationToken) : Task.CompletedTask;
+    public Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
+        => _lock is not null && _openRun is { Length: > 0 } ? _lock.CleanUpInterruptedRunAsync(_openRun, cancellationToken) : Task.CompletedTask;
 
     /// <summary>Runs a script that changes the host, as root and under the host's lock. The caller must check the exit code.</summary>
-    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedMeanwhile, HostStepRuns: the script did not
+    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: the script did not
     /// run.</exception>
     public Task<RemoteOutput> ChangeAsync(string what, string script, TimeSpan timeout, CancellationToken cancellationToken)
         => Lock.ChangeAsync(Script(what, script, timeout), [], cancellationToken);
@@ -170,10 +170,10 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, DropP
     private async Task<HostAnswer> InspectAsync(
         string[] paths, string[] units, string[] scripts, bool mayFail, CancellationToken cancellationToken)
     {
-        string script = StatScript.Script(paths, units) + HostLockScript.Look + HostQuery.Join(scripts, mayFail);
+        string script = StatScript.Script(paths, units) + HostLockScript.ChangeCounterQuery + HostQuery.Join(scripts, mayFail);
         RemoteOutput output = await RunAsync("inspect the host", script, QueryTimeout, cancellationToken, repeatable: true);
         RemoteAnswer answer = output.ThrowIfFailed().Answer;
-        _lock?.Saw(answer);
+        _lock?.RecordChangeCounter(answer);
         _openRun = answer.Value("open");
 
         // Do not cache the scripts' output if a script may have failed, or if a name on the host looks like the separator line.

@@ -12,7 +12,7 @@ internal interface IChangeHook
     IEnumerable<HostQuery> Queries => [];
 
     /// <summary>Receives the response to <see cref="Queries"/>.</summary>
-    void Saw(HostAnswer answer)
+    void OnObserved(HostAnswer answer)
     {
     }
 
@@ -37,7 +37,7 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
     /// <summary>
     /// Called when a step has made its last change and only waits for the effect; null if the caller has no other work to start.
     /// </summary>
-    public Action? OnlyWaits { get; init; }
+    public Action? OnWaiting { get; init; }
 
     /// <summary>The time at which certificates must be valid.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
@@ -45,13 +45,13 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
     /// <summary>
     /// A response that was read under the host's lock and is still current, because nothing was changed since; null if there is none.
     /// </summary>
-    public HostAnswer? Known { get; init; }
+    public HostAnswer? CachedAnswer { get; init; }
 
     /// <summary>Runs a step's queries together with the hook's queries, and passes the response to the hook.</summary>
     public async Task<HostAnswer> ObserveAsync(HostSession session, IEnumerable<HostQuery> queries, CancellationToken cancellationToken)
     {
-        HostAnswer answer = await session.QueryAsync([.. queries, .. Hook?.Queries ?? []], cancellationToken, known: Known);
-        Hook?.Saw(answer);
+        HostAnswer answer = await session.QueryAsync([.. queries, .. Hook?.Queries ?? []], cancellationToken, known: CachedAnswer);
+        Hook?.OnObserved(answer);
         return answer;
     }
 

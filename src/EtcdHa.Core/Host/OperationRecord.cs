@@ -12,7 +12,7 @@ internal enum OperationKind
 }
 
 /// <summary>Records on the hosts that an operation has started, so that every workstation knows about it. A record is a file that holds
-/// the command which finishes the operation. A restore has its own record, <see cref="RestoreMark"/>.</summary>
+/// the command which finishes the operation. A restore has its own record, <see cref="RestoreRecord"/>.</summary>
 /// <remarks>
 /// A host that is unreachable when the operation finishes keeps its record. Readers therefore trust a record only while the cluster is in
 /// the intermediate state.
@@ -28,7 +28,7 @@ internal static class OperationRecord
             if [ -f "{{Folder}}/$kind" ]; then printf 'unfinished|%s|%s\n' "$kind" "$(head -c 400 "{{Folder}}/$kind" | head -n 1)"; fi
         done
         """.ReplaceLineEndings("\n"),
-        answer => answer.Rows("unfinished", 2).ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => RemoteText.Visible(row[1])));
+        answer => answer.Rows("unfinished", 2).ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => RemoteText.Sanitize(row[1])));
 
     /// <summary>
     /// Returns the finishing commands that the members' hosts have recorded for one kind of operation. Skips unreachable hosts.

@@ -7,7 +7,7 @@ internal enum CertificateReplacement
     None,
 
     /// <summary>Keeps valid certificates, and reissues invalid certificates with new keys.</summary>
-    Wrong,
+    Invalid,
 
     /// <summary>Reissues all four certificates with new keys.</summary>
     All,

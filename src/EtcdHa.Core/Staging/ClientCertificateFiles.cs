@@ -47,20 +47,20 @@ internal static class ClientCertificateFiles
             ? KubeadmCertificates.ApiServerClientName : KubeadmCertificates.HealthcheckClientName;
         return (client == EtcdClientIdentity.Healthcheck && (caPath ?? certificatePath ?? keyPath) is null
             && !staging.Files.Exists(staging.KeyPath(member, name))
-                ? ForTheMoment(staging, topology, member, name) : null)
+                ? CreateTemporary(staging, topology, member, name) : null)
             ?? Read(caPath ?? staging.CaCertificatePath, certificatePath ?? staging.CertificatePath(member, name),
             keyPath ?? staging.KeyPath(member, name));
     }
 
     /// <summary>Issues a temporary client certificate in memory. Returns null if the CA key is not in the staging folder.</summary>
-    public static EtcdClientCredentials? ForTheMoment(StagingFolder staging, EtcdTopology topology, EtcdMember member, string name)
-        => ForTheMoment(
+    public static EtcdClientCredentials? CreateTemporary(StagingFolder staging, EtcdTopology topology, EtcdMember member, string name)
+        => CreateTemporary(
             staging.Ca, staging.Files.ReadText(staging.CaCertificatePath) ?? "",
             KubeadmCertificates.LeafOf(topology, member, name));
 
     /// <summary>Issues a temporary client certificate from the given CA and profile. Returns null if the CA key is missing.</summary>
     /// <param name="trustPem">The CA certificates that the client trusts.</param>
-    public static EtcdClientCredentials? ForTheMoment(StagedCa ca, string trustPem, CertificateProfile profile)
+    public static EtcdClientCredentials? CreateTemporary(StagedCa ca, string trustPem, CertificateProfile profile)
     {
         using IssuingCa? issuer = ca.Issuer();
         if (issuer is null)

@@ -1,7 +1,7 @@
 namespace EtcdHa.Core.Staging;
 
 /// <summary>Waits for keys that are generated on the thread pool, and disposes of unused keys.</summary>
-internal static class KeyMaking
+internal static class KeyGeneration
 {
     // If one task fails, the results of the other tasks must be disposed of, because they hold private keys.
     public static async Task<T[]> AllOrNone<T>(IEnumerable<Task<T>> making)

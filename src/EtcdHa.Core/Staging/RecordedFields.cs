@@ -32,7 +32,7 @@ internal static class RecordedFields
         return topology with
         {
             ClusterId = file.ClusterId,
-            InitialClusterToken = StagedTopology.IsUndecided(file) ? topology.InitialClusterToken : file.InitialClusterToken,
+            InitialClusterToken = StagedTopology.IsTokenPending(file) ? topology.InitialClusterToken : file.InitialClusterToken,
             IsTokenGenerated = file.IsTokenGenerated,
         };
     }

@@ -18,22 +18,22 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     /// </summary>
     /// <param name="members">The members whose certificates are imported. Certificates of other members are skipped.</param>
     /// <param name="force">Whether to replace an existing valid certificate. An invalid certificate is always replaced.</param>
-    /// <exception cref="EtcdCertificateException"><c>CertificateFileUnreadable</c>, <c>CertificateFileEmpty</c>;
-    /// <c>CertificateNotRequested</c>: no request has the certificate's key; <c>CertificateRefused</c>: the certificate is signed by
-    /// another CA, has other SANs or key usages, or has expired; <c>CertificateExists</c>; <c>CertificateAuthorityMissing</c>, or the
+    /// <exception cref="EtcdCertificateException"><c>CertificateFileUnreadable</c>, <c>CertificateFileInvalid</c>;
+    /// <c>CertificateRequestNotFound</c>: no request has the certificate's key; <c>CertificateRejected</c>: the certificate is signed by
+    /// another CA, has other SANs or key usages, or has expired; <c>CertificateAlreadyExists</c>; <c>CaNotFound</c>, or the
     /// staged CA is invalid.</exception>
     public IReadOnlyList<EtcdMemberCertificate> Import(IReadOnlyCollection<EtcdMember> members, bool force)
     {
         string ca = folder.Ca.ReadPair(now).CertificatePem;
-        string text = Encoding.UTF8.GetString(StagedCa.ReadForeign(path));
+        string text = Encoding.UTF8.GetString(StagedCa.ReadImportFile(path));
         string[] all = [.. Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))];
         if (all.Length == 0)
         {
-            throw new EtcdCertificateException(EtcdError.CertificateFileEmpty, path, "no certificate in PEM form");
+            throw new EtcdCertificateException(EtcdError.CertificateFileInvalid, path, "no certificate in PEM form");
         }
 
         Request[] requests = [.. topology.Members.SelectMany(m => KubeadmCertificates.LeavesOf(topology, m)
-            .Select(p => new Request(m, p, folder.ReadPublicHalf(folder.KeyPath(m, p.Name)))))];
+            .Select(p => new Request(m, p, folder.ReadPublicKey(folder.KeyPath(m, p.Name)))))];
         var signed = all.Select(pem =>
             (Pem: pem, Request: Array.Find(requests, r => r.Key is not null && CertificateChecks.IsKeyOf(pem, r.Key)))).ToArray();
         foreach ((string pem, Request? request) in signed)
@@ -62,13 +62,13 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
             string all = string.Join("; ", findings);
             string requestPath = folder.RequestPath(member, profile.Name);
             throw new EtcdCertificateException(
-                EtcdError.CertificateRefused, path, profile.Name, member.Name, all, requestPath, folder.CaCertificatePath);
+                EtcdError.CertificateRejected, path, profile.Name, member.Name, all, requestPath, folder.CaCertificatePath);
         }
 
         string place = folder.CertificatePath(member, profile.Name);
         if (!force && _files.ReadText(place) is { } existing && existing != pem && Findings(existing).Count == 0)
         {
-            throw new EtcdCertificateException(EtcdError.CertificateExists, place, path);
+            throw new EtcdCertificateException(EtcdError.CertificateAlreadyExists, place, path);
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     {
         (EtcdMember member, string name) = (request.Member, request.Profile.Name);
         string place = folder.CertificatePath(member, name);
-        _warnings.AddRange(CertificateChecks.Surplus(pem, request.Profile)
+        _warnings.AddRange(CertificateChecks.ExtraSansAndUsages(pem, request.Profile)
             .Select(more => $"{path}: {name} of {member}: {more}. etcd accepts this certificate."));
         _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), ca);
         _files.Protect(folder.KeyPath(member, name));
@@ -89,7 +89,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     {
         if (CertificateDocument.TryRead(pem, out string? problem) is not { } certificate)
         {
-            throw new EtcdCertificateException(EtcdError.CertificateFileEmpty, path, problem);
+            throw new EtcdCertificateException(EtcdError.CertificateFileInvalid, path, problem);
         }
 
         if (!certificate.Extensions.IsCa)
@@ -99,7 +99,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     }
 
     private EtcdCertificateException NotRequested(string pem)
-        => new(EtcdError.CertificateNotRequested, path, CertificateDocument.TryRead(pem, out _)?.Subject, folder.Path);
+        => new(EtcdError.CertificateRequestNotFound, path, CertificateDocument.TryRead(pem, out _)?.Subject, folder.Path);
 
     private sealed record Request(EtcdMember Member, CertificateProfile Profile, CertificateKey? Key);
 }

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Staging;
 
 /// <summary>
 /// The CA of a staging folder. Unlike kubeadm, which would use them silently, this class rejects files that are not a valid CA:
-/// <c>CertificateNotCA</c>, <c>CertificateKeyMismatch</c>, <c>CertificateKeyUnreadable</c>, <c>CertificateExpired</c>,
-/// <c>CertificateNotYetValid</c>, <c>CertificateUnreadable</c>, <c>KeyAlgorithmUnsupported</c>, <c>CertificateAuthorityKeyAlone</c>.
+/// <c>CertificateNotCa</c>, <c>CertificateKeyMismatch</c>, <c>CertificateKeyUnreadable</c>, <c>CertificateExpired</c>,
+/// <c>CertificateNotYetValid</c>, <c>CertificateUnreadable</c>, <c>KeyAlgorithmUnsupported</c>, <c>CaCertificateMissing</c>.
 /// </summary>
 /// <param name="name">The base name of the CA's files. A CA rotation uses other names (<see cref="StagedRotation"/>).</param>
 internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertificates.CaName)
@@ -39,7 +39,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         Task<PemWithKey> making = Task.Run(
             () => CertificateFactory.CreateCa(topology.KeyAlgorithm, now, topology.CaCertificateValidity, rules, folder.NewKey),
             cancellationToken);
-        using PemWithKey made = (await KeyMaking.AllOrNone([making]).OrDispose(cancellationToken).ConfigureAwait(false))[0];
+        using PemWithKey made = (await KeyGeneration.AllOrNone([making]).OrDispose(cancellationToken).ConfigureAwait(false))[0];
 
         // Write the key first, as kubeadm does: a certificate without its key would be mistaken for an external CA.
         _files.Write(_keyPath, made.KeyPem.Span, secret: true, replace: false);
@@ -47,7 +47,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         return Describe(new Pair(made.Pem, HasKey: true), EtcdChange.Created) with { Topology = topology };
     }
 
-    /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityMissing</c>, or the staged CA is invalid.</exception>
+    /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>, or the staged CA is invalid.</exception>
     public EtcdCertificateAuthority Read(DateTimeOffset now) => Describe(ReadPair(now), EtcdChange.Unchanged);
 
     /// <summary>Returns the staged CA; null if the folder has neither a CA nor any member certificate.</summary>
@@ -62,11 +62,11 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// <param name="keyPath">An unencrypted RSA or ECDSA key in PEM format; null to keep the key out of the staging folder.</param>
     /// <param name="force">Whether to replace a different CA. If no new key is given, the old CA key is deleted.</param>
     /// <exception cref="EtcdCertificateException">The file is not a valid CA; <c>CertificateFileUnreadable</c>;
-    /// <c>CertificateAuthorityExists</c>: the staging folder has a different CA.</exception>
+    /// <c>CaAlreadyExists</c>: the staging folder has a different CA.</exception>
     public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force)
     {
-        string text = Encoding.UTF8.GetString(ReadForeign(certificatePath));
-        using PrivateKey? key = StagingFolder.ParseKey(keyPath is null ? null : ReadForeign(keyPath), out CertificateKey? publicHalf);
+        string text = Encoding.UTF8.GetString(ReadImportFile(certificatePath));
+        using PrivateKey? key = StagingFolder.ParseKey(keyPath is null ? null : ReadImportFile(keyPath), out CertificateKey? publicHalf);
         string certificates = string.Concat(Pem.Certificates(text).Select(der => Pem.Write(Pem.Certificate, der))
             .OrderByDescending(pem => publicHalf is not null && CertificateChecks.IsKeyOf(pem, publicHalf)));
         Refuse(CertificateChecks.CheckCa(certificates, publicHalf, now), certificatePath, keyPath);
@@ -79,7 +79,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             || (oldCertificate is not null && CertificateDocument.TryRead(oldCertificate, out _)?.Sha256 != imported.Sha256);
         if (differs && !force)
         {
-            throw new EtcdCertificateException(EtcdError.CertificateAuthorityExists, _certificatePath, certificatePath);
+            throw new EtcdCertificateException(EtcdError.CaAlreadyExists, _certificatePath, certificatePath);
         }
 
         bool keyChanged = !keepOldKey && ReplaceKey(key);
@@ -112,16 +112,16 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     internal Pair ReadPair(DateTimeOffset now)
         => FindPair(now)
-            ?? throw new EtcdCertificateException(EtcdError.CertificateAuthorityMissing, _certificatePath);
+            ?? throw new EtcdCertificateException(EtcdError.CaNotFound, _certificatePath);
 
     private Pair? FindPair(DateTimeOffset now)
     {
         string? certificate = _files.ReadText(_certificatePath);
-        CertificateKey? key = folder.ReadPublicHalf(_keyPath);
+        CertificateKey? key = folder.ReadPublicKey(_keyPath);
         if (certificate is null)
         {
             return key is null ? null
-                : throw new EtcdCertificateException(EtcdError.CertificateAuthorityKeyAlone, _keyPath, _certificatePath);
+                : throw new EtcdCertificateException(EtcdError.CaCertificateMissing, _keyPath, _certificatePath);
         }
 
         Refuse(CertificateChecks.CheckCa(certificate, key, now), _certificatePath, _keyPath);
@@ -147,7 +147,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         }
     }
 
-    internal static byte[] ReadForeign(string path)
+    internal static byte[] ReadImportFile(string path)
     {
         try
         {
@@ -159,7 +159,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
             }
 
             Encoding? wide = bytes is [0xFF, 0xFE, ..] ? Encoding.Unicode : bytes is [0xFE, 0xFF, ..] ? Encoding.BigEndianUnicode : null;
-            RefuseOtherForm(path, bytes);
+            RequirePem(path, bytes);
             if (wide is null)
             {
                 return bytes;
@@ -175,7 +175,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         }
     }
 
-    private static void RefuseOtherForm(string path, byte[] bytes)
+    private static void RequirePem(string path, byte[] bytes)
     {
         // DER certificates, keys and bundles all start with a SEQUENCE tag (0x30). Windows also writes PKCS#7 as text that is labeled as a
         // certificate.

@@ -22,9 +22,9 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     /// </remarks>
     /// <returns>The set, with status Created if none of the four certificates existed, Unchanged if all were valid, and otherwise Updated.
     /// Each certificate also has its own status.</returns>
-    /// <exception cref="EtcdCertificateException"><c>CertificateSetWrong</c>: existing files do not match the topology, including three
-    /// cases that kubeadm overlooks: a missing key, a mismatched key, and different SANs. <c>CertificateAuthorityKeyMissing</c>: a
-    /// certificate must be issued, but the CA key is not in the staging folder. <c>CertificateAuthorityMissing</c>, or the staged CA is
+    /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>: existing files do not match the topology, including three
+    /// cases that kubeadm overlooks: a missing key, a mismatched key, and different SANs. <c>CaKeyMissing</c>: a
+    /// certificate must be issued, but the CA key is not in the staging folder. <c>CaNotFound</c>, or the staged CA is
     /// invalid.</exception>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
     public Task<EtcdCertificateSet> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
@@ -62,7 +62,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     }
 
     /// <summary>Throws if the staged CA cannot reissue the member's invalid or missing certificates. Writes nothing.</summary>
-    /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityKeyMissing</c>, <c>CertificateNamesForbidden</c>.</exception>
+    /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>, <c>CertificateNamesForbidden</c>.</exception>
     public void RequireSigner()
     {
         StagedCa.Pair ca = folder.Ca.ReadPair(now);
@@ -80,7 +80,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
 
     /// <summary>Returns the certificate set if all four certificates exist and are valid; null if any is missing.</summary>
     /// <param name="imported">The certificates that were just imported. They keep their status; all others are Unchanged.</param>
-    /// <exception cref="EtcdCertificateException"><c>CertificateSetWrong</c>, or the CA is missing or invalid.</exception>
+    /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>, or the CA is missing or invalid.</exception>
     public EtcdCertificateSet? Find(IEnumerable<EtcdCertificate> imported)
     {
         if (folder.MissingCertificates(member).Count > 0)
@@ -124,7 +124,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         }
         finally
         {
-            KeyMaking.DisposeAll(made);
+            KeyGeneration.DisposeAll(made);
         }
     }
 
@@ -152,7 +152,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
 
         var rules = KubeadmCertificateRules.Of(topology);
         using IssuingCa issuer = folder.Ca.Issuer() ?? throw NoCaKey(leaves.Select(l => l.Profile.Name));
-        return await KeyMaking.AllOrNone(leaves.Select(leaf => Task.Run(
+        return await KeyGeneration.AllOrNone(leaves.Select(leaf => Task.Run(
             () =>
             {
                 bool keepsKey = leaf.AwaitsCertificate && replacement != CertificateReplacement.All;
@@ -166,14 +166,14 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     // kubeadm signs certificates with names that the CA does not permit, but every TLS peer then rejects them.
     private void RequirePermitted(StagedCa.Pair ca, IEnumerable<Leaf> leaves)
     {
-        if (CertificateChecks.WhyNotToSign(ca.CertificatePem, leaves.Select(leaf => leaf.Profile)) is { } reason)
+        if (CertificateChecks.NameConstraintViolation(ca.CertificatePem, leaves.Select(leaf => leaf.Profile)) is { } reason)
         {
             throw new EtcdCertificateException(EtcdError.CertificateNamesForbidden, member, folder.CaCertificatePath, reason);
         }
     }
 
     private EtcdCertificateException NoCaKey(IEnumerable<string> desired)
-        => new(EtcdError.CertificateAuthorityKeyMissing, folder.CaKeyPath, member.Name,
+        => new(EtcdError.CaKeyMissing, folder.CaKeyPath, member.Name,
             string.Join(", ", desired));
 
     private Leaf[] Inspect(StagedCa.Pair ca, bool keysMayBeOnHost = true)
@@ -222,11 +222,11 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         if (wrong.Length > 0)
         {
             string list = string.Concat(wrong.Select(w => "\n  " + w));
-            throw new EtcdCertificateException(EtcdError.CertificateSetWrong, member, folder.CertificatesFolder(member), list);
+            throw new EtcdCertificateException(EtcdError.CertificateSetInvalid, member, folder.CertificatesFolder(member), list);
         }
     }
 
-    private EtcdCertificateSet Describe(IReadOnlyList<EtcdCertificate> certificates, EtcdChange authorityCopy) => new()
+    private EtcdCertificateSet Describe(IReadOnlyList<EtcdCertificate> certificates, EtcdChange caCopy) => new()
     {
         Topology = topology,
         Member = member,
@@ -234,7 +234,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         Path = folder.CertificatesFolder(member),
         Certificates = certificates,
         Status = certificates.All(c => c.Status == EtcdChange.Created) ? EtcdChange.Created
-            : authorityCopy == EtcdChange.Unchanged && certificates.All(c => c.Status == EtcdChange.Unchanged) ? EtcdChange.Unchanged
+            : caCopy == EtcdChange.Unchanged && certificates.All(c => c.Status == EtcdChange.Unchanged) ? EtcdChange.Unchanged
             : EtcdChange.Updated,
     };
 

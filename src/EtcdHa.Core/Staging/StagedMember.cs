@@ -41,7 +41,7 @@ internal static class StagedMember
     /// allow client authentication, and match the key.
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: an earlier step was not run, or the keys were removed.</exception>
-    /// <exception cref="EtcdCertificateException"><c>ClientFilesWrong</c>: etcd or the API server would reject the files.</exception>
+    /// <exception cref="EtcdCertificateException"><c>ClientFilesInvalid</c>: etcd or the API server would reject the files.</exception>
     public static StagedClient ReadClient(string stagingPath, EtcdTopology topology, EtcdMember member, DateTimeOffset now)
     {
         var folder = new StagingFolder(stagingPath);
@@ -67,7 +67,7 @@ internal static class StagedMember
                 ],
             }
             : throw new EtcdCertificateException(
-                EtcdError.ClientFilesWrong, folder.CertificatesFolder(member), string.Join("; ", findings))
+                EtcdError.ClientFilesInvalid, folder.CertificatesFolder(member), string.Join("; ", findings))
             {
                 Subject = member,
             };

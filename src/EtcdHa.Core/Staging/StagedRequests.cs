@@ -18,7 +18,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     /// is being renewed. When a key is replaced, its certificate is deleted, because the certificate no longer matches any key.
     /// </remarks>
     /// <returns>One request per leaf certificate, with status Created, Unchanged, or Updated if it replaced an earlier request.</returns>
-    /// <exception cref="EtcdCertificateException"><c>CertificateRequestsWrong</c>: existing files do not match the topology.</exception>
+    /// <exception cref="EtcdCertificateException"><c>CertificateRequestsInvalid</c>: existing files do not match the topology.</exception>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
     public Task<IReadOnlyList<EtcdCertificateRequest>> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(replacement, KubeadmCertificates.LeafNames, cancellationToken), cancellationToken);
@@ -36,11 +36,11 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         if (replacement == CertificateReplacement.None && wrong.Length > 0)
         {
             string list = string.Concat(wrong.Select(w => "\n  " + w));
-            throw new EtcdCertificateException(EtcdError.CertificateRequestsWrong, member, folder.CertificatesFolder(member), list);
+            throw new EtcdCertificateException(EtcdError.CertificateRequestsInvalid, member, folder.CertificatesFolder(member), list);
         }
 
         bool replacesAll = replacement == CertificateReplacement.All;
-        PemWithKey[] made = await KeyMaking.AllOrNone(leaves.Where(l => (replacesAll && names.Contains(l.Profile.Name)) || !l.IsValid)
+        PemWithKey[] made = await KeyGeneration.AllOrNone(leaves.Where(l => (replacesAll && names.Contains(l.Profile.Name)) || !l.IsValid)
             .Select(l => Task.Run(() => Request(l.Profile, l.KeepsKey && !replacesAll), cancellationToken)))
             .OrDispose(cancellationToken).ConfigureAwait(false);
         try
@@ -50,7 +50,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         }
         finally
         {
-            KeyMaking.DisposeAll(made);
+            KeyGeneration.DisposeAll(made);
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
         }
 
         // A key that is kept is rewritten in kubeadm's format.
-        bool keyKept = folder.ReadPublicHalf(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
+        bool keyKept = folder.ReadPublicKey(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);
         _files.Protect(keyPath);

@@ -33,7 +33,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public string OutgoingPem => Certificate(_names.Leaving);
 
     /// <summary>The most recently started phase, whether or not it completed; null if no rotation is in progress.</summary>
-    public EtcdAuthorityPass? Begun
+    public EtcdCaRotationPhase? CurrentPhase
     {
         get
         {
@@ -44,14 +44,14 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
             }
 
             string trusted = _files.ReadText(folder.CaCertificatePath) ?? "";
-            return trusted == TargetPem ? EtcdAuthorityPass.Drop
-                : trusted.StartsWith(TargetPem, StringComparison.Ordinal) ? EtcdAuthorityPass.Leaves
-                : EtcdAuthorityPass.Trust;
+            return trusted == TargetPem ? EtcdCaRotationPhase.RemoveOldCa
+                : trusted.StartsWith(TargetPem, StringComparison.Ordinal) ? EtcdCaRotationPhase.Reissue
+                : EtcdCaRotationPhase.TrustBoth;
         }
     }
 
     /// <summary>Whether the old CA has been replaced, and only its leftover files remain to be deleted.</summary>
-    public bool HasEnded => Begun is null && CertificateDocument.TryRead(Certificate(Old), out _) is { } old
+    public bool IsCleanupPending => CurrentPhase is null && CertificateDocument.TryRead(Certificate(Old), out _) is { } old
         && CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.Sha256 != old.Sha256;
 
     /// <summary>Whether the old CA key is in the staging folder. False if the key is stored elsewhere or lost.</summary>
@@ -64,15 +64,15 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
 
     /// <summary>Throws if the key of the target CA is missing, because the rotation could not sign certificates.</summary>
-    /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityKeyMissing</c>.</exception>
+    /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>.</exception>
     public void RequireKey(EtcdTopology topology)
     {
-        Keep();
+        AdoptCaKey();
         string key = folder.CaPath(_names.Coming, ".key");
         if (!_files.Exists(key))
         {
             throw new EtcdCertificateException(
-                EtcdError.CertificateAuthorityKeyMissing, key, topology, string.Join(", ", KubeadmCertificates.LeafNames));
+                EtcdError.CaKeyMissing, key, topology, string.Join(", ", KubeadmCertificates.LeafNames));
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         StagedCa.Pair current = folder.Ca.ReadPair(end < now ? end.Value : now);
 
         // Files from an interrupted start of a rotation were never used, so they can be deleted.
-        Forget();
+        DeleteFiles();
         Copy(folder.CaKeyPath, folder.CaPath(Old, ".key"));
         _files.WriteText(
             folder.CaPath(Old, ".crt"),
@@ -105,28 +105,28 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// Sets the staged CA files, and the members' copies of the CA certificate, to their content for the given phase. Files that already
     /// match are not changed.
     /// </summary>
-    /// <exception cref="EtcdCertificateException"><c>CertificateAuthorityMissing</c>: the old or the new CA is missing; nothing was
+    /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>: the old or the new CA is missing; nothing was
     /// written.</exception>
-    public void Enter(EtcdAuthorityPass pass, EtcdTopology topology)
+    public void Enter(EtcdCaRotationPhase pass, EtcdTopology topology)
     {
         if (Names.FirstOrDefault(name => Certificate(name).Length == 0) is { } missing)
         {
-            throw new EtcdCertificateException(EtcdError.CertificateAuthorityMissing, folder.CaPath(missing, ".crt"));
+            throw new EtcdCertificateException(EtcdError.CaNotFound, folder.CaPath(missing, ".crt"));
         }
 
-        Keep();
-        if (pass == EtcdAuthorityPass.Drop && !isRollback)
+        AdoptCaKey();
+        if (pass == EtcdCaRotationPhase.RemoveOldCa && !isRollback)
         {
             _files.WriteText(folder.CaPath(Old, Dropped), "CA rotation: removal of the old CA from the hosts has started.\n");
         }
 
         string trusted = pass switch
         {
-            EtcdAuthorityPass.Trust => OutgoingPem + TargetPem,
-            EtcdAuthorityPass.Leaves => TargetPem + OutgoingPem,
+            EtcdCaRotationPhase.TrustBoth => OutgoingPem + TargetPem,
+            EtcdCaRotationPhase.Reissue => TargetPem + OutgoingPem,
             _ => TargetPem,
         };
-        Copy(folder.CaPath(pass == EtcdAuthorityPass.Trust ? _names.Leaving : _names.Coming, ".key"), folder.CaKeyPath);
+        Copy(folder.CaPath(pass == EtcdCaRotationPhase.TrustBoth ? _names.Leaving : _names.Coming, ".key"), folder.CaKeyPath);
         _files.WriteText(folder.CaCertificatePath, trusted);
         IEnumerable<string> copies = topology.Members.Select(m => folder.CertificatePath(m, KubeadmCertificates.CaName));
         foreach (string copy in copies.Where(_files.Exists))
@@ -136,7 +136,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     }
 
     /// <summary>Ends the rotation by deleting its files, including the key of the outgoing CA.</summary>
-    public void Forget()
+    public void DeleteFiles()
     {
         // Delete the new CA certificate first: without it, no rotation is in progress and the rotation's keys are no longer used. Delete
         // the old CA certificate last, because it shows that the cleanup is incomplete.
@@ -150,9 +150,9 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     private string Certificate(string name) => _files.ReadText(folder.CaPath(name, ".crt")) ?? "";
 
     // After a missing-key error, the operator puts the key at ca.key. Copy that key to the rotation file of the CA that it matches.
-    private void Keep()
+    private void AdoptCaKey()
     {
-        if (folder.ReadPublicHalf(folder.CaKeyPath) is not { } key)
+        if (folder.ReadPublicKey(folder.CaKeyPath) is not { } key)
         {
             return;
         }

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Staging;
 internal static class StagedTopology
 {
     /// <summary>Returns the given topology, updated with the fields that commands have recorded in the staging folder.</summary>
-    /// <exception cref="EtcdStagingException"><c>StagingTokenDiffers</c>, <c>StagingClusterIdDiffers</c>: the topology or the folder is
-    /// stale; <c>StagingFolderForeign</c>: the folder belongs to a cluster with no address in common.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingTokenMismatch</c>, <c>StagingClusterIdMismatch</c>: the topology or the folder is
+    /// stale; <c>StagingFolderClusterMismatch</c>: the folder belongs to a cluster with no address in common.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
     {
         if (FindOwn(topology, stagingPath) is not { } staged)
@@ -20,19 +20,19 @@ internal static class StagedTopology
 
         topology = WithCaKeyHost(topology, staged);
         string refresh = RefreshCommand.For(topology, stagingPath);
-        if (IsUndecided(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsUndecided(topology)))
+        if (IsTokenPending(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsTokenPending(topology)))
         {
             return topology.ClusterId is null ? staged.ClusterId is null ? topology : topology with { ClusterId = staged.ClusterId }
                 : (staged.ClusterId ?? topology.ClusterId) == topology.ClusterId ? topology
                 : throw new EtcdStagingException(
-                    EtcdError.StagingClusterIdDiffers, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
+                    EtcdError.StagingClusterIdMismatch, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
         }
 
         // The cluster ID depends on the token, so take both from the same copy.
-        string? clusterId = staged.ClusterId ?? (IsUndecided(topology) ? topology.ClusterId : null);
+        string? clusterId = staged.ClusterId ?? (IsTokenPending(topology) ? topology.ClusterId : null);
         return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
             ? topology with { InitialClusterToken = token, ClusterId = clusterId }
-            : throw new EtcdStagingException(EtcdError.StagingTokenDiffers, stagingPath, NameOf(staged), NameOf(topology), refresh);
+            : throw new EtcdStagingException(EtcdError.StagingTokenMismatch, stagingPath, NameOf(staged), NameOf(topology), refresh);
     }
 
     /// <summary>Returns the topology with the CA key host from the staged copy, unless the topology names a CA key host itself.</summary>
@@ -42,7 +42,7 @@ internal static class StagedTopology
                 ? topology with { CaKeyHost = staged.CaKeyHost }
                 : topology;
 
-    /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>: see <see cref="Resolve"/>.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>: see <see cref="Resolve"/>.</exception>
     public static void RefuseForeign(EtcdTopology topology, string stagingPath) => FindOwn(topology, stagingPath);
 
     private static EtcdTopology? FindOwn(EtcdTopology topology, string stagingPath)
@@ -50,7 +50,7 @@ internal static class StagedTopology
         EtcdTopology? staged = Find(stagingPath);
         return staged is null || IsSameCluster(staged, topology)
             ? staged
-            : throw new EtcdStagingException(EtcdError.StagingFolderForeign, stagingPath, staged, topology);
+            : throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, stagingPath, staged, topology);
     }
 
     /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the folder has no topology.</exception>
@@ -65,13 +65,13 @@ internal static class StagedTopology
 
     /// <summary>Returns the topology with a new initial-cluster-token, if its token is still to be generated.</summary>
     public static EtcdTopology WithToken(EtcdTopology topology, Func<int, byte[]> randomBytes)
-        => IsUndecided(topology) ? topology with { InitialClusterToken = InitialClusterToken.New(randomBytes) } : topology;
+        => IsTokenPending(topology) ? topology with { InitialClusterToken = InitialClusterToken.New(randomBytes) } : topology;
 
     /// <summary>Throws if the topology's token has not been generated yet. A token generated here would differ in the next run.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingTokenMissing</c>.</exception>
     public static void RequireToken(EtcdTopology topology)
     {
-        if (IsUndecided(topology))
+        if (IsTokenPending(topology))
         {
             throw new EtcdStagingException(EtcdError.StagingTokenMissing, topology);
         }
@@ -91,13 +91,13 @@ internal static class StagedTopology
     }
 
     // An existing token is written the same whether it was generated or given. A token that is yet to be generated differs from no token.
-    internal static string Text(EtcdTopology topology) => TopologyFile.Write(topology with { IsTokenGenerated = IsUndecided(topology) });
+    internal static string Text(EtcdTopology topology) => TopologyFile.Write(topology with { IsTokenGenerated = IsTokenPending(topology) });
 
     // Whether the topology requests a generated token that does not exist yet.
-    internal static bool IsUndecided(EtcdTopology topology) => topology is { InitialClusterToken: null, IsTokenGenerated: true };
+    internal static bool IsTokenPending(EtcdTopology topology) => topology is { InitialClusterToken: null, IsTokenGenerated: true };
 
     private static string NameOf(EtcdTopology topology)
-        => topology.InitialClusterToken ?? (IsUndecided(topology) ? "a new token" : TopologyFile.NoToken);
+        => topology.InitialClusterToken ?? (IsTokenPending(topology) ? "a new token" : TopologyFile.NoToken);
 
     /// <summary>Whether a saved copy describes the topology's cluster, which means that they share at least one member address.</summary>
     public static bool IsSameCluster(EtcdTopology copy, EtcdTopology topology)

@@ -30,8 +30,8 @@ internal static class StagingContent
     /// Lists the staged CA certificate and the given members' certificates, skipping missing files. Reads no private key.
     /// </summary>
     /// <param name="place">A template with the fields that all rows share.</param>
-    public static IEnumerable<EtcdFoundCertificate> Certificates(
-        EtcdFoundCertificate place, IEnumerable<EtcdMember> members, CertificateReview review)
+    public static IEnumerable<EtcdCertificateStatus> Certificates(
+        EtcdCertificateStatus place, IEnumerable<EtcdMember> members, CertificateReview review)
     {
         var folder = new StagingFolder(place.StagingPath!);
         string? ca = folder.Files.ReadText(folder.CaCertificatePath);

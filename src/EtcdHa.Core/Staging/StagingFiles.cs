@@ -47,7 +47,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     /// <summary>Returns a file's bytes; null if the file does not exist.</summary>
     public byte[]? Read(string path) => Guard(path, () =>
     {
-        if (!IsThere(path))
+        if (!FileExists(path))
         {
             return null;
         }
@@ -61,7 +61,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     /// <summary>Returns a file's text; null if the file does not exist.</summary>
     public string? ReadText(string path) => Read(path) is { } bytes ? Encoding.UTF8.GetString(bytes) : null;
 
-    public bool Exists(string path) => Guard(path, () => IsThere(path));
+    public bool Exists(string path) => Guard(path, () => FileExists(path));
 
     /// <summary>Writes non-secret text as UTF-8 without BOM.</summary>
     public EtcdChange WriteText(string path, string text, bool replace = true)
@@ -86,7 +86,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
         if (existing is not null && !replace)
         {
-            throw new EtcdStagingException(EtcdError.StagingFileAppeared, path);
+            throw new EtcdStagingException(EtcdError.StagingWriteConflict, path);
         }
 
         if (isIgnoredByGit)
@@ -101,7 +101,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     /// <summary>Removes all group and other permissions from a key file.</summary>
     public void Protect(string path) => Guard(path, () =>
     {
-        if (!IsThere(path))
+        if (!FileExists(path))
         {
             return false;
         }
@@ -177,7 +177,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         Exists(path);
         try
         {
-            MakeFolder(Path.GetDirectoryName(path)!);
+            CreateFolder(Path.GetDirectoryName(path)!);
             return Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, share, Private, how);
         }
         catch (Exception e) when (e is UnauthorizedAccessException or IOException && !IsHeld(e))
@@ -216,7 +216,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             folder, TemporaryPattern(path).Replace("*", Convert.ToHexString(RandomNumberGenerator.GetBytes(8)), StringComparison.Ordinal));
         try
         {
-            MakeFolder(folder);
+            CreateFolder(folder);
             using (FileStream stream = secret
                 ? CreatePrivate(temporary)
                 : Open(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None, Readable))
@@ -231,7 +231,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
         catch (IOException) when (!overwrite && File.Exists(path))
         {
-            throw new EtcdStagingException(EtcdError.StagingFileAppeared, path);
+            throw new EtcdStagingException(EtcdError.StagingWriteConflict, path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -256,7 +256,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         return new FileStream(path, all);
     }
 
-    private void MakeFolder(string folder)
+    private void CreateFolder(string folder)
     {
         if (Directory.Exists(folder))
         {
@@ -267,7 +267,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         string parent = Path.GetDirectoryName(folder)!;
         if (folder != root)
         {
-            MakeFolder(parent);
+            CreateFolder(parent);
         }
 
         CreatePrivateFolder(folder);
@@ -296,7 +296,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         UnixFileMode mode = File.GetUnixFileMode(root);
         if (mode.HasFlag(UnixFileMode.OtherWrite))
         {
-            throw new EtcdStagingException(EtcdError.StagingFolderOpen, root);
+            throw new EtcdStagingException(EtcdError.StagingFolderWorldWritable, root);
         }
 
         if (!OperatingSystem.IsLinux() || FolderOwner.Of(root) is not var (user, group))
@@ -306,12 +306,12 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
         if (!FolderOwner.IsOwnUser(user))
         {
-            throw new EtcdStagingException(EtcdError.StagingFolderOfOther, root, user);
+            throw new EtcdStagingException(EtcdError.StagingFolderOwnerMismatch, root, user);
         }
 
         if (mode.HasFlag(UnixFileMode.GroupWrite) && !FolderOwner.IsOwnGroup(group))
         {
-            throw new EtcdStagingException(EtcdError.StagingFolderOfGroup, root, group);
+            throw new EtcdStagingException(EtcdError.StagingFolderGroupWritable, root, group);
         }
     }
 
@@ -323,7 +323,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
     }
 
-    private bool IsThere(string path)
+    private bool FileExists(string path)
     {
         CheckFolders(Path.GetDirectoryName(path)!);
         return IsFile(path);

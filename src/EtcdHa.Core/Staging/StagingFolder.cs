@@ -162,7 +162,7 @@ internal sealed class StagingFolder
         return key;
     }
 
-    public CertificateKey? ReadPublicHalf(string path)
+    public CertificateKey? ReadPublicKey(string path)
     {
         ReadKey(path, out CertificateKey? publicHalf)?.Dispose();
         return publicHalf;
@@ -228,7 +228,7 @@ internal sealed class StagingFolder
             || KubeadmCertificates.LeafNames.Any(name => Files.Exists(Join(Path, $"{CertificatesName}/{name}.key")));
         if (hasHostsFiles && !Files.Exists(TopologyPath))
         {
-            throw new EtcdStagingException(EtcdError.StagingFolderOfHost, Path);
+            throw new EtcdStagingException(EtcdError.StagingPathIsKubernetesDirectory, Path);
         }
     }
 
@@ -236,15 +236,15 @@ internal sealed class StagingFolder
 
     private void RemoveFrom(string folder, List<string> removed, List<string> remaining)
     {
-        bool holdsAuthority = folder == Join(Path, CertificatesName);
+        bool holdsCa = folder == Join(Path, CertificatesName);
         IEnumerable<string> files = CertificateFileNames().Prepend(ManifestName).Prepend(KubeadmConfigName)
             .Select(name => Join(folder, name));
         string[] gone =
-            [.. files.Concat(holdsAuthority ? CaPaths(".crt", ".key", StagedRotation.Dropped) : []).SelectMany(Files.Delete)];
+            [.. files.Concat(holdsCa ? CaPaths(".crt", ".key", StagedRotation.Dropped) : []).SelectMany(Files.Delete)];
         if (gone.Length > 0)
         {
             // List the innermost folders first, so that their parents can become empty.
-            string[] names = [$"{CertificatesName}/etcd", CertificatesName, .. holdsAuthority ? ["etcd"] : Array.Empty<string>()];
+            string[] names = [$"{CertificatesName}/etcd", CertificatesName, .. holdsCa ? ["etcd"] : Array.Empty<string>()];
             string[] ours = [.. names.Select(name => Join(folder, name)), folder];
             removed.AddRange(gone);
             removed.AddRange(ours.Where(Files.DeleteEmptyFolder));

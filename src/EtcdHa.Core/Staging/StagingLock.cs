@@ -28,7 +28,7 @@ internal sealed class StagingLock : IDisposable
         }
 
         EtcdRunJournal? holder = WorkstationJournal.Read(stagingPath).FirstOrDefault(r => r.State == EtcdRunState.Running);
-        string who = holder is null ? "another process" : RunText.Who(holder);
+        string who = holder is null ? "another process" : RunText.Describe(holder);
         throw new EtcdLockException(EtcdError.StagingLocked, stagingPath, who) { Subject = stagingPath, Holder = holder };
     }
 

@@ -112,7 +112,7 @@ internal static class TopologyStore
         // The default API version depends on the Kubernetes version. If the file sets the API version explicitly, an upgrade must update
         // it.
         YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
-            + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.Differing(topology) is null
+            + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
     }
 
@@ -137,7 +137,7 @@ internal static class TopologyStore
     /// Writes a topology file atomically. An existing file with an equivalent topology is not changed. A file with a different topology is
     /// edited in place.
     /// </summary>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a different file exists and <paramref name="replace"/> is false;
+    /// <exception cref="EtcdStagingException"><c>FileAlreadyExists</c>: a different file exists and <paramref name="replace"/> is false;
     /// <c>TopologyFileUnwritable</c>.</exception>
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the existing file cannot be read for comparison.</exception>
     public static void Export(EtcdTopology topology, string path, bool withSchema, bool replace)
@@ -149,7 +149,7 @@ internal static class TopologyStore
         }
         else if (TopologyFile.Write(Exported(existing)) != TopologyFile.Write(At(path, topology)))
         {
-            Update(path, _ => replace ? topology : throw new EtcdStagingException(EtcdError.TopologyFileExists, path));
+            Update(path, _ => replace ? topology : throw new EtcdStagingException(EtcdError.FileAlreadyExists, path));
         }
 
         if (withSchema)

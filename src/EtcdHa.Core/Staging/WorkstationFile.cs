@@ -13,7 +13,7 @@ internal static class WorkstationFile
 
     /// <summary>Writes a file atomically, unless the file already has the same content.</summary>
     /// <returns>Whether the file was created, updated or left unchanged.</returns>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a different file exists and <paramref name="replace"/> is false;
+    /// <exception cref="EtcdStagingException"><c>FileAlreadyExists</c>: a different file exists and <paramref name="replace"/> is false;
     /// <c>TopologyFileUnwritable</c>.</exception>
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the existing file cannot be read for comparison.</exception>
     public static EtcdChange Write(string text, string path, bool replace)
@@ -21,7 +21,7 @@ internal static class WorkstationFile
         string? existing = replace && !File.Exists(path) ? null : Find(path);
         if (!replace && existing is not null && existing != text)
         {
-            throw new EtcdStagingException(EtcdError.TopologyFileExists, path);
+            throw new EtcdStagingException(EtcdError.FileAlreadyExists, path);
         }
 
         WriteAtomically(path, text);

@@ -46,7 +46,7 @@ public sealed record EtcdBackup : ICompactJson
     /// <c>Test-EtcdSnapshot</c> verifies the file again.
     /// </summary>
     public bool IsVerified
-        => Snapshot.Integrity == EtcdSnapshotIntegrity.Verified && Snapshot.LiveProof != EtcdSnapshotProof.Different;
+        => Snapshot.Integrity == EtcdSnapshotIntegrity.Verified && Snapshot.HashCheck != EtcdSnapshotHashCheck.Mismatch;
 
     /// <summary>Whether the backup has every file needed to rebuild the cluster, except private keys.</summary>
     public bool IsComplete => MissingFiles.Count == 0;

@@ -11,8 +11,8 @@ public sealed record EtcdSnapshot : ICompactJson
 
     /// <summary>The result of the integrity check.</summary>
     public EtcdSnapshotIntegrity Integrity
-        => Findings.Any(f => f.Fault > EtcdSnapshotFault.SealMissing) ? EtcdSnapshotIntegrity.Invalid
-        : Findings.Any(f => f.Fault == EtcdSnapshotFault.SealMissing) ? EtcdSnapshotIntegrity.Unsealed
+        => Findings.Any(f => f.Fault > EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.Invalid
+        : Findings.Any(f => f.Fault == EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.NoChecksum
         : EtcdSnapshotIntegrity.Verified;
 
     /// <summary>The problems found in the file; empty if the file is exactly as etcd wrote it.</summary>
@@ -79,7 +79,7 @@ public sealed record EtcdSnapshot : ICompactJson
     public bool? IsAuthEnabled { get; init; }
 
     /// <summary>The result of comparing the snapshot's data hash with the members of the running cluster.</summary>
-    public EtcdSnapshotProof LiveProof { get; init; }
+    public EtcdSnapshotHashCheck HashCheck { get; init; }
 
     /// <summary>The result of starting a temporary etcd from the snapshot; null if this test was not run.</summary>
     public EtcdSnapshotBoot? Boot { get; init; }

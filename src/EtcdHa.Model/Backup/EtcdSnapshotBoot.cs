@@ -21,11 +21,11 @@ public sealed record EtcdSnapshotBoot : ICompactJson
     public required uint DataHash { get; init; }
 
     /// <summary>Whether the revision, key count and hash match the values read from the snapshot file.</summary>
-    public required bool IsSameData { get; init; }
+    public required bool HasSameData { get; init; }
 
     /// <summary>How long the test took, including the upload of the snapshot.</summary>
     public required TimeSpan Duration { get; init; }
 
     /// <summary>Returns <c>Served</c> if the temporary etcd served the same data as the file, otherwise <c>Different</c>.</summary>
-    public override string ToString() => IsSameData ? "Served" : "Different";
+    public override string ToString() => HasSameData ? "Served" : "Different";
 }

@@ -7,13 +7,13 @@ public enum EtcdSnapshotFault
     /// A tool such as <c>etcdutl hashkv</c> opened the file for writing after it was saved. The data is intact, but the SHA-256 checksum
     /// matches only the file as it was saved. <c>snapshot restore</c> rejects the file without <c>--skip-hash-check</c>.
     /// </summary>
-    SealOutdated,
+    ChecksumOutdated,
 
     /// <summary>The file has no SHA-256 checksum at its end.</summary>
-    SealMissing,
+    ChecksumMissing,
 
     /// <summary>The SHA-256 checksum at the end of the file does not match the contents.</summary>
-    SealBroken,
+    ChecksumMismatch,
 
     /// <summary>The file is not a bbolt database: it does not start with a valid meta page.</summary>
     NotDatabase,
@@ -28,7 +28,7 @@ public enum EtcdSnapshotFault
     PageUsedTwice,
 
     /// <summary>A page is neither in use nor on the free list.</summary>
-    PageLost,
+    PageUnreachable,
 
     /// <summary>A page is not the expected page or type, or its contents exceed its size.</summary>
     PageMalformed,

@@ -10,7 +10,7 @@ public enum EtcdSnapshotIntegrity
     /// The database structure is valid, but the file has no SHA-256 checksum, so the values cannot be verified. This is normal for a file
     /// copied from a data directory.
     /// </summary>
-    Unsealed,
+    NoChecksum,
 
     /// <summary>The file is damaged, incomplete, or not a snapshot.</summary>
     Invalid,

@@ -1,21 +1,21 @@
 namespace EtcdHa;
 
 /// <summary>The result of comparing a snapshot's data hash with the members of a running cluster.</summary>
-public enum EtcdSnapshotProof
+public enum EtcdSnapshotHashCheck
 {
     /// <summary>The comparison was not requested.</summary>
-    NotAsked,
+    NotChecked,
 
     /// <summary>More than half of the members that responded have the same hash as the snapshot.</summary>
-    Proven,
+    Match,
 
     /// <summary>
     /// At least half of the members that responded have a different hash. The snapshot is from another cluster or from a corrupt member.
     /// </summary>
-    Different,
+    Mismatch,
 
     /// <summary>The members have already compacted the revision to compare. This does not indicate a problem with the snapshot.</summary>
-    NoLongerPossible,
+    Compacted,
 
     /// <summary>No member responded.</summary>
     Unknown,

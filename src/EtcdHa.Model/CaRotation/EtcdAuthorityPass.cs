@@ -1,17 +1,17 @@
 namespace EtcdHa;
 
 /// <summary>A phase of a CA rotation.</summary>
-public enum EtcdAuthorityPass
+public enum EtcdCaRotationPhase
 {
     /// <summary>All remaining phases.</summary>
     All,
 
     /// <summary>Every member trusts both the old CA and the new CA.</summary>
-    Trust,
+    TrustBoth,
 
     /// <summary>Every certificate is reissued by the new CA.</summary>
-    Leaves,
+    Reissue,
 
     /// <summary>The old CA is no longer trusted.</summary>
-    Drop,
+    RemoveOldCa,
 }

@@ -7,13 +7,13 @@ public enum EtcdCertificateState
     Ok,
 
     /// <summary>The CA expires before the certificate, and the certificate stops working at that time.</summary>
-    CaEndsFirst,
+    CaExpiresFirst,
 
     /// <summary>The CA file contains more than one CA, as it does during a CA rotation.</summary>
-    BundleLeftover,
+    MultipleCas,
 
     /// <summary>Users other than root can read the key or write to the certificate.</summary>
-    WeakMode,
+    InsecurePermissions,
 
     /// <summary>The certificate expires soon.</summary>
     Expiring,
@@ -22,10 +22,10 @@ public enum EtcdCertificateState
     /// A peer certificate lacks a source address that its host uses to connect to other members. The other members check this address
     /// against the SANs.
     /// </summary>
-    PeerSourceMissing,
+    PeerAddressNotInSan,
 
     /// <summary>The member presents a certificate that differs from the certificate file.</summary>
-    ServedDiffers,
+    ServedMismatch,
 
     /// <summary>The SANs lack a name or address that the topology requires.</summary>
     SanMissing,

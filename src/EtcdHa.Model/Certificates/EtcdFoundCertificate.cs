@@ -1,10 +1,10 @@
 namespace EtcdHa;
 
 /// <summary>A certificate of a cluster, read from a file or from a member's TLS handshake. Contains no key material.</summary>
-public sealed record EtcdFoundCertificate : ICompactJson
+public sealed record EtcdCertificateStatus : ICompactJson
 {
     // Expiry within a week is an error, because there is no time left to schedule a maintenance window.
-    private const int FewDays = 7;
+    private const int CriticalDays = 7;
 
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
@@ -46,7 +46,7 @@ public sealed record EtcdFoundCertificate : ICompactJson
     /// The SHA-256 fingerprint of the CA that the certificate chains to, in lower-case hex; null if chain validation failed or no CA was
     /// found.
     /// </summary>
-    public string? AuthoritySha256 { get; init; }
+    public string? CaSha256 { get; init; }
 
     /// <summary>Serial number in lower-case hex.</summary>
     public string? SerialNumber { get; init; }
@@ -84,7 +84,7 @@ public sealed record EtcdFoundCertificate : ICompactJson
     public int CertificateCount { get; init; }
 
     /// <summary>Whether the private key matches the certificate; null if the key was not checked or the result is unknown.</summary>
-    public bool? HasItsKey { get; init; }
+    public bool? HasMatchingKey { get; init; }
 
     /// <summary>Owner and group of the file on its host, <c>root:root</c>.</summary>
     public string? Owner { get; init; }
@@ -106,7 +106,7 @@ public sealed record EtcdFoundCertificate : ICompactJson
     {
         EtcdCertificateState.Ok => EtcdCheckSeverity.Passed,
         >= EtcdCertificateState.SanMissing => EtcdCheckSeverity.Error,
-        _ => DaysLeft < FewDays ? EtcdCheckSeverity.Error : EtcdCheckSeverity.Warning,
+        _ => DaysLeft < CriticalDays ? EtcdCheckSeverity.Error : EtcdCheckSeverity.Warning,
     };
 
     /// <summary>Returns the path followed by the findings, or by the certificate name if there are no findings.</summary>

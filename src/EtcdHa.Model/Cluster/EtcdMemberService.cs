@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>Whether a member serves client requests.</summary>
-public enum EtcdMemberService
+public enum EtcdServingState
 {
     /// <summary>The member could not be queried, so it may or may not be healthy.</summary>
     Unknown,

@@ -18,16 +18,16 @@ public sealed record EtcdQuorum : ICompactJson
     public required IReadOnlyList<EtcdQuorumMember> Members { get; init => field = IndexedList.Of(value); }
 
     /// <summary>Whether <see cref="Members"/> comes from the cluster's member list.</summary>
-    public required bool IsListKnown { get; init; }
+    public required bool IsMemberListKnown { get; init; }
 
     /// <summary>The number of voting members.</summary>
     public int Voters => Members.Count(m => !m.IsLearner);
 
     /// <summary>The number of healthy voting members.</summary>
-    public int Serving => Count(EtcdMemberService.Serving);
+    public int Serving => Count(EtcdServingState.Serving);
 
     /// <summary>The number of voting members that could not be queried.</summary>
-    public int Unknown => Count(EtcdMemberService.Unknown);
+    public int Unknown => Count(EtcdServingState.Unknown);
 
     /// <summary>The number of healthy voting members that the cluster needs: a majority.</summary>
     public int Quorum => (Voters / 2) + 1;
@@ -38,7 +38,7 @@ public sealed record EtcdQuorum : ICompactJson
     /// <summary>
     /// How many more members can fail before the cluster loses quorum. Members that could not be queried count as failed.
     /// </summary>
-    public int SpareFailures => Math.Max(0, Serving - Quorum);
+    public int FaultTolerance => Math.Max(0, Serving - Quorum);
 
     /// <summary>The name of the leader; null if there is no leader or no member reported one.</summary>
     public string? Leader => Members.FirstOrDefault(m => m.IsLeader)?.Name;
@@ -50,7 +50,7 @@ public sealed record EtcdQuorum : ICompactJson
     public string Summary
         => string.Create(CultureInfo.InvariantCulture, $"{Serving} of {Voters} healthy, quorum {Quorum}: ") + (HasQuorum switch
         {
-            true when SpareFailures > 0 => string.Create(CultureInfo.InvariantCulture, $"{SpareFailures} more can fail"),
+            true when FaultTolerance > 0 => string.Create(CultureInfo.InvariantCulture, $"{FaultTolerance} more can fail"),
             true => "ONE MORE FAILURE STOPS THE CLUSTER",
             false => "QUORUM IS LOST",
             null => "the quorum state is unknown",
@@ -59,5 +59,5 @@ public sealed record EtcdQuorum : ICompactJson
     /// <summary>Returns the summary.</summary>
     public override string ToString() => Summary;
 
-    private int Count(EtcdMemberService service) => Members.Count(m => !m.IsLearner && m.Service == service);
+    private int Count(EtcdServingState service) => Members.Count(m => !m.IsLearner && m.ServingState == service);
 }

@@ -27,7 +27,7 @@ public sealed record EtcdQuorumDecision : ICompactJson
     public required int Serving { get; init; }
 
     /// <summary>The number of voting members that are certain to stay healthy during or after the action.</summary>
-    public required int Staying { get; init; }
+    public required int Remaining { get; init; }
 
     /// <summary>The number of healthy voting members required during or after the action.</summary>
     public required int Quorum { get; init; }
@@ -40,10 +40,10 @@ public sealed record EtcdQuorumDecision : ICompactJson
 
     /// <summary>Whether the action is harmless to quorum: the cluster keeps quorum, or has no quorum to lose.</summary>
     public bool KeepsQuorum
-        => Staying >= Quorum || Reason is EtcdQuorumReason.NothingRuns or EtcdQuorumReason.DoesNotVote or EtcdQuorumReason.QuorumIsLost;
+        => Remaining >= Quorum || Reason is EtcdQuorumReason.ClusterNotRunning or EtcdQuorumReason.NonVotingMember or EtcdQuorumReason.QuorumAlreadyLost;
 
     /// <summary>Whether the action is allowed now.</summary>
-    public bool IsAllowed => Verdict == EtcdQuorumVerdict.Go;
+    public bool IsAllowed => Verdict == EtcdQuorumVerdict.Allow;
 
     /// <summary>Returns the verdict and the reason.</summary>
     public override string ToString() => $"{Verdict}: {Text}";

@@ -22,7 +22,7 @@ public sealed record EtcdQuorumMember : ICompactJson
     public bool IsLeader { get; init; }
 
     /// <summary>Whether the member serves client requests.</summary>
-    public required EtcdMemberService Service { get; init; }
+    public required EtcdServingState ServingState { get; init; }
 
     /// <summary>Why the member is unhealthy or its health is unknown; empty if it is healthy.</summary>
     public string Reason { get; init; } = "";
@@ -31,5 +31,5 @@ public sealed record EtcdQuorumMember : ICompactJson
     public EtcdEndpointHealth? Health { get; init; }
 
     /// <summary>Returns the member name and its health.</summary>
-    public override string ToString() => $"{Name}: {Service}";
+    public override string ToString() => $"{Name}: {ServingState}";
 }

@@ -4,19 +4,19 @@ namespace EtcdHa;
 public enum EtcdQuorumReason
 {
     /// <summary>Enough other members are healthy.</summary>
-    OthersServe,
+    EnoughHealthyMembers,
 
     /// <summary>etcd is not running on any host, so the action disrupts nothing.</summary>
-    NothingRuns,
+    ClusterNotRunning,
 
     /// <summary>The member does not vote: it is a learner or is not in the cluster.</summary>
-    DoesNotVote,
+    NonVotingMember,
 
     /// <summary>Quorum is already lost, so the action cannot make things worse.</summary>
-    QuorumIsLost,
+    QuorumAlreadyLost,
 
     /// <summary>Too few other members would be healthy.</summary>
-    TooFewOthers,
+    TooFewHealthyMembers,
 
     /// <summary>No member returned the member list.</summary>
     MembersUnknown,
@@ -25,16 +25,16 @@ public enum EtcdQuorumReason
     StateUnknown,
 
     /// <summary>The members do not agree on a leader and its term.</summary>
-    NoSteadyLeader,
+    NoStableLeader,
 
     /// <summary>The cluster has not been healthy for long enough.</summary>
-    NotSteady,
+    NotStable,
 
     /// <summary>The kubelet is not running on the host, so etcd would not stop or start.</summary>
     KubeletDown,
 
     /// <summary>More than one etcd process is running on the host.</summary>
-    SeveralEtcds,
+    MultipleEtcdProcesses,
 
     /// <summary>A member's data is corrupt (alarm CORRUPT).</summary>
     DataCorrupt,

@@ -4,11 +4,11 @@ namespace EtcdHa;
 public enum EtcdQuorumVerdict
 {
     /// <summary>The action is allowed.</summary>
-    Go,
+    Allow,
 
     /// <summary>The action is not allowed yet, but the blocking condition may be temporary.</summary>
     Wait,
 
     /// <summary>The action is denied, and waiting will not help.</summary>
-    No,
+    Deny,
 }

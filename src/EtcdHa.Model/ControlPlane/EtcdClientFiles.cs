@@ -13,7 +13,7 @@ public sealed record EtcdClientFiles : ICompactJson
     public required string StagingPath { get; init; }
 
     /// <summary>The member whose certificate set supplied the client certificate. The certificate of any member works.</summary>
-    public required EtcdMember CertificateOf { get; init; }
+    public required EtcdMember SourceMember { get; init; }
 
     /// <summary>The SSH target the files were copied to.</summary>
     public required string HostName { get; init; }

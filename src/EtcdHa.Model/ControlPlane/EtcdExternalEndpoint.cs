@@ -19,7 +19,7 @@ public sealed record EtcdExternalEndpoint : ICompactJson
     public required string Endpoint { get; init; }
 
     /// <summary>The member that the endpoint belongs to; null if it matches no member of the topology.</summary>
-    public EtcdMember? EndpointOf { get; init; }
+    public EtcdMember? EndpointMember { get; init; }
 
     /// <summary>Whether the endpoint matches the topology.</summary>
     public EtcdExternalState State { get; init; }

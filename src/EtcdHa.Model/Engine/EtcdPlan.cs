@@ -53,7 +53,7 @@ public sealed record EtcdPlan : ICompactJson
         {
             if (IsEmpty)
             {
-                return $"No changes: {Counted(Hosts.Count, "host")} and the staging folder match the topology.";
+                return $"No changes: {Pluralize(Hosts.Count, "host")} and the staging folder match the topology.";
             }
 
             int hosts = Steps.Where(s => s.HostName is not null).DistinctBy(s => s.HostName).Count();
@@ -63,21 +63,21 @@ public sealed record EtcdPlan : ICompactJson
                 (Count(EtcdChange.Created), $"{Count(EtcdChange.Created)} to create"),
                 (Count(EtcdChange.Updated), $"{Count(EtcdChange.Updated)} to update"),
                 (Count(EtcdChange.MovedAside), $"{Count(EtcdChange.MovedAside)} to move aside"),
-                (Count(EtcdChange.Restarted), Counted(Count(EtcdChange.Restarted), "kubelet restart")),
-                (Steps.Count(s => s.RestartsEtcd), Counted(Steps.Count(s => s.RestartsEtcd), "etcd restart")),
+                (Count(EtcdChange.Restarted), Pluralize(Count(EtcdChange.Restarted), "kubelet restart")),
+                (Steps.Count(s => s.RestartsEtcd), Pluralize(Steps.Count(s => s.RestartsEtcd), "etcd restart")),
             ];
             string changes = string.Join(", ", counts.Where(c => c.Count > 0).Select(c => c.Text));
             string effect = !Hosts.Any(h => h.IsEtcdRunning)
                 ? (Hosts.Count < Topology.Members.Count ? "none of these members is running yet" : "no member is running yet")
                 : KeepsQuorum ? "quorum is kept"
                 : "QUORUM IS LOST while the plan runs";
-            return $"Plan: {changes} on {(hosts == 0 ? "the workstation" : Counted(hosts, "host"))}; {effect}.";
+            return $"Plan: {changes} on {(hosts == 0 ? "the workstation" : Pluralize(hosts, "host"))}; {effect}.";
         }
     }
 
     /// <summary>Returns the summary.</summary>
     public override string ToString() => Summary;
 
-    private static string Counted(int count, string noun)
+    private static string Pluralize(int count, string noun)
         => string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count == 1 ? "" : "s")}");
 }

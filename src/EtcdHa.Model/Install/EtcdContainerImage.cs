@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A container image that kubeadm uses for a Kubernetes version.</summary>
-public sealed record EtcdContainerImage : ICompactJson
+public sealed record EtcdImageReference : ICompactJson
 {
     /// <summary>The full image reference, such as <c>registry.k8s.io/etcd:3.6.8-0</c>.</summary>
     public string Image => $"{Repository}:{Tag}";

@@ -22,7 +22,7 @@ public enum EtcdDifferenceKind
     /// A file that the kubeadm guide does not list is in the certificates directory or the manifest folder. The kubelet runs the files in
     /// the manifest folder.
     /// </summary>
-    ForeignFile,
+    UnexpectedFile,
 
     /// <summary>The kubelet unit is not running, or is running with a different configuration.</summary>
     Kubelet,

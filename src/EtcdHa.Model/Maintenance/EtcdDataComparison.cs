@@ -35,9 +35,9 @@ public sealed record EtcdDataComparison : ICompactJson
     /// <summary>A description of the result and the recommended action.</summary>
     public string Finding => State switch
     {
-        EtcdDataState.Same => "the data matches",
-        EtcdDataState.Differs => $"the data differs from the majority: run Repair-EtcdMember -Member {Name}",
-        EtcdDataState.Undecided => "the members' data differs, and no majority shows which is correct. Do not restart any member",
+        EtcdDataState.Consistent => "the data matches",
+        EtcdDataState.Inconsistent => $"the data differs from the majority: run Repair-EtcdMember -Member {Name}",
+        EtcdDataState.NoMajority => "the members' data differs, and no majority shows which is correct. Do not restart any member",
         _ => $"not compared: {Reason}",
     };
 

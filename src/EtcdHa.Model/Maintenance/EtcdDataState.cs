@@ -4,7 +4,7 @@ namespace EtcdHa;
 public enum EtcdDataState
 {
     /// <summary>The data matches all or most of the other members.</summary>
-    Same,
+    Consistent,
 
     /// <summary>
     /// The data could not be compared: the member did not respond, or the members had different compact revisions on every attempt.
@@ -12,8 +12,8 @@ public enum EtcdDataState
     Unknown,
 
     /// <summary>The data differs between members, and no majority shows which data is correct.</summary>
-    Undecided,
+    NoMajority,
 
     /// <summary>The data differs from the majority of the members.</summary>
-    Differs,
+    Inconsistent,
 }

@@ -4,10 +4,10 @@ namespace EtcdHa;
 public enum EtcdMetric
 {
     /// <summary>The 99th percentile of the write-ahead log (WAL) fsync duration.</summary>
-    LogSync,
+    WalFsync,
 
     /// <summary>The 99th percentile of the backend commit duration.</summary>
-    DatabaseCommit,
+    BackendCommit,
 
     /// <summary>The 99th percentile of the round-trip time to another member.</summary>
     PeerRoundTrip,

@@ -7,7 +7,7 @@ public enum EtcdMembershipStatus
     Joined,
 
     /// <summary>The member was removed from the cluster and uninstalled from its host.</summary>
-    Left,
+    Removed,
 
     /// <summary>The member was removed and added again, with data copied from the other members.</summary>
     Replaced,

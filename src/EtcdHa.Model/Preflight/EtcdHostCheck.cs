@@ -33,7 +33,7 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     public object? Value { get; init; }
 
     /// <summary>Whether installing the cluster fixes the finding by replacing files that differ from the desired state.</summary>
-    public bool IsMended { get; init; }
+    public bool IsFixedByInstall { get; init; }
 
     /// <summary>The ID of the error that a later step would fail with, as documented in about_EtcdHa_Errors; null if none.</summary>
     public string? ErrorId { get; init; }

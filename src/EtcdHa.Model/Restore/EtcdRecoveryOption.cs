@@ -13,16 +13,16 @@ public sealed record EtcdRecoveryOption : ICompactJson
     public required EtcdTopology Topology { get; init; }
 
     /// <summary>The recovery method.</summary>
-    public required EtcdRecoveryWay Way { get; init; }
+    public required EtcdRecoveryMethod Method { get; init; }
 
     /// <summary>The data source: member names or the path of a snapshot.</summary>
     public required string Source { get; init; }
 
     /// <summary>A description of the data that the source has.</summary>
-    public required string Has { get; init; }
+    public required string AvailableData { get; init; }
 
     /// <summary>A description of the data that this option loses; empty if no data is lost.</summary>
-    public string Loses { get; init; } = "";
+    public string DataLoss { get; init; } = "";
 
     /// <summary>The latest revision in the source; null if its database cannot be read.</summary>
     public long? Revision { get; init; }
@@ -46,5 +46,5 @@ public sealed record EtcdRecoveryOption : ICompactJson
     public string Command { get; init; } = "";
 
     /// <summary>Returns the method and the source.</summary>
-    public override string ToString() => $"{Way}: {Source}";
+    public override string ToString() => $"{Method}: {Source}";
 }

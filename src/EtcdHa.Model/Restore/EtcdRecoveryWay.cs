@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>A method of recovering a cluster, in order of increasing data loss.</summary>
-public enum EtcdRecoveryWay
+public enum EtcdRecoveryMethod
 {
     /// <summary>Start the members' hosts, kubelets and etcd again. Their data is, or may be, intact.</summary>
     Start,

@@ -25,7 +25,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     public int Voters => Quorum.Voters;
 
     /// <summary>How many more members can fail before the cluster loses quorum.</summary>
-    public int SpareFailures => Quorum.SpareFailures;
+    public int FaultTolerance => Quorum.FaultTolerance;
 
     /// <summary>The name of the leader; null if there is no leader or no member reported one.</summary>
     public string? Leader => Quorum.Leader;

@@ -10,7 +10,7 @@ public enum EtcdMemberState
     Serving,
 
     /// <summary>The join is incomplete: the member is a learner that is catching up or has not been promoted.</summary>
-    Learning,
+    CatchingUp,
 
     /// <summary>Stop-EtcdMember stopped the member. Its data is still on the host.</summary>
     Stopped,
@@ -19,7 +19,7 @@ public enum EtcdMemberState
     NotStarted,
 
     /// <summary>The join is incomplete: the host tries to start the member, but the member has never come up.</summary>
-    FailsToJoin,
+    JoinFailed,
 
     /// <summary>The member has its data but is unhealthy.</summary>
     Down,

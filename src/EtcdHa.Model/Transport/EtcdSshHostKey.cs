@@ -44,7 +44,7 @@ public sealed record EtcdSshHostKey : ICompactJson
     public required EtcdSshHostKeyStatus Status { get; init; }
 
     /// <summary>The <c>file:line</c> of the known_hosts entry that determined the status; null if there is none.</summary>
-    public string? KnownAt { get; init; }
+    public string? KnownHostsLocation { get; init; }
 
     /// <summary>
     /// The line to add to known_hosts after the fingerprint has been verified. For a certificate, the line trusts the certificate's CA for
@@ -53,7 +53,7 @@ public sealed record EtcdSshHostKey : ICompactJson
     public required string KnownHostsLine { get; init; }
 
     /// <summary>The fingerprint of the certificate's CA, <c>SHA256:…</c>; null for a plain key.</summary>
-    public string? AuthorityFingerprint { get; init; }
+    public string? CaFingerprint { get; init; }
 
     /// <summary>The host name patterns that the certificate is valid for; null for a plain key.</summary>
     public IReadOnlyList<string>? Principals { get; init => field = IndexedList.Of(value); }

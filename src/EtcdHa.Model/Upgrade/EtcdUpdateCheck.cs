@@ -1,7 +1,7 @@
 namespace EtcdHa;
 
 /// <summary>The result of one check before an etcd upgrade.</summary>
-public sealed record EtcdUpdateCheck : ICompactJson
+public sealed record EtcdUpgradeCheck : ICompactJson
 {
     /// <summary>The topology before the upgrade. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdTopology Topology { get; init; }
@@ -10,7 +10,7 @@ public sealed record EtcdUpdateCheck : ICompactJson
     public required string StagingPath { get; init; }
 
     /// <summary>What was checked.</summary>
-    public required EtcdUpdateCheckKind Check { get; init; }
+    public required EtcdUpgradeCheckKind Check { get; init; }
 
     /// <summary>The severity of the finding. An Error blocks the upgrade.</summary>
     public required EtcdCheckSeverity Severity { get; init; }

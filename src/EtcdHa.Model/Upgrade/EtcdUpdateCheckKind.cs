@@ -1,10 +1,10 @@
 namespace EtcdHa;
 
 /// <summary>The checks that run before an etcd upgrade.</summary>
-public enum EtcdUpdateCheckKind
+public enum EtcdUpgradeCheckKind
 {
     /// <summary>The upgrade path: one minor version at a time, including the patch versions that etcd requires first.</summary>
-    Way,
+    UpgradePath,
 
     /// <summary>Whether all members are healthy and agree with each other, and no alarm is active.</summary>
     Health,
@@ -28,5 +28,5 @@ public enum EtcdUpdateCheckKind
     Advisory,
 
     /// <summary>How long a rollback remains possible.</summary>
-    WayBack,
+    Rollback,
 }

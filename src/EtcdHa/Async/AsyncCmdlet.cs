@@ -60,7 +60,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
         ? LanguagePrimitives.IsTrue(given) : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
 
     // A non-interactive PowerShell host either has no user interface or throws one of these exceptions.
-    internal SecureString? AskSecret(string question)
+    internal SecureString? PromptForSecret(string question)
     {
         try
         {

@@ -51,7 +51,7 @@ internal interface IPipeline
     /// <summary>Prompts for a secret on the pipeline thread, without echoing the input.</summary>
     /// <param name="question">The question, without colon.</param>
     /// <returns>The answer, which can be empty; null if the PowerShell host is not interactive.</returns>
-    Task<SecureString?> AskSecretAsync(string question);
+    Task<SecureString?> PromptForSecretAsync(string question);
 
     /// <summary>
     /// Runs a user-supplied script block, program or function on the pipeline thread. Its output is written as verbose text.

@@ -63,7 +63,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         CompleteActivities();
         if (!task.IsCompletedSuccessfully)
         {
-            Surface(task);
+            ReportFailure(task);
         }
     }
 
@@ -100,14 +100,14 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         cmdlet.WriteProgress(record);
     });
 
-    public Task<bool> ShouldProcessAsync(string target, string action) => Ask(() => cmdlet.ShouldProcess(target, action));
+    public Task<bool> ShouldProcessAsync(string target, string action) => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(target, action));
 
     public Task<bool> ShouldProcessAsync(string description, string question, string caption)
-        => Ask(() => cmdlet.ShouldProcess(description, question, caption));
+        => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(description, question, caption));
 
-    public Task<SecureString?> AskSecretAsync(string question) => Ask(() => cmdlet.AskSecret(question));
+    public Task<SecureString?> PromptForSecretAsync(string question) => InvokeOnPipelineThread(() => cmdlet.PromptForSecret(question));
 
-    public Task<string?> CallAsync(object command, string argument) => Ask(() => cmdlet.Call(command, argument));
+    public Task<string?> CallAsync(object command, string argument) => InvokeOnPipelineThread(() => cmdlet.Call(command, argument));
 
     [DoesNotReturn]
     public void ThrowTerminatingError(ErrorRecord error) => throw new TerminatingErrorException(error);
@@ -138,7 +138,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
     }
 
-    private Task<T> Ask<T>(Func<T> question)
+    private Task<T> InvokeOnPipelineThread<T>(Func<T> question)
     {
         // Run continuations asynchronously, so that the work does not continue on the pipeline thread.
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -203,7 +203,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         _openActivities.Clear();
     }
 
-    private void Surface(Task task)
+    private void ReportFailure(Task task)
     {
         try
         {

@@ -7,7 +7,7 @@ namespace EtcdHa.Async;
 internal sealed class PipelineSecretPrompt(IPipeline pipeline) : ISshSecretPrompt
 {
     /// <inheritdoc/>
-    public Task<SecureString?> AskPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken) =>
-        pipeline.AskSecretAsync(isRepeated ? $"Wrong passphrase. Passphrase of {keyPath}" : $"Passphrase of {keyPath}")
+    public Task<SecureString?> PromptForPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken) =>
+        pipeline.PromptForSecretAsync(isRepeated ? $"Wrong passphrase. Passphrase of {keyPath}" : $"Passphrase of {keyPath}")
             .WaitAsync(cancellationToken);
 }

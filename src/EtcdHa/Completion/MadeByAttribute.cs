@@ -13,11 +13,11 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
     /// <summary>Creates an object from each hashtable. PowerShell converts any other input.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the parameters.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
-        => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Made) : Made(inputData);
+        => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 
     /// <summary>Runs a cmdlet with a hashtable of parameters or a piped object, and returns its result.</summary>
     /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the input.</exception>
-    internal static object Make(Type cmdlet, IDictionary parameters, object? input = null)
+    internal static object Create(Type cmdlet, IDictionary parameters, object? input = null)
     {
         if (input is null && cmdlet.GetProperties().FirstOrDefault(p => IsMissing(p, parameters)) is { Name: { } missing })
         {
@@ -53,9 +53,9 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
             && !given.Keys.Cast<object>().Any(key => names.Any(name => name.StartsWith($"{key}", StringComparison.OrdinalIgnoreCase)));
     }
 
-    private object? Made(object? item) => item.Unwrapped() switch
+    private object? Convert(object? item) => item.Unwrapped() switch
     {
-        IDictionary parameters => Make(cmdlet, parameters),
+        IDictionary parameters => Create(cmdlet, parameters),
         _ => item,
     };
 }

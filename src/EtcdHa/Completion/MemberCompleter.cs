@@ -33,19 +33,19 @@ public sealed class MemberCompleter : ValueCompleter
             ]),
     };
 
-    private static string Location => (string)Ask("(Get-Location -PSProvider FileSystem).ProviderPath", "")!;
+    private static string Location => (string)Evaluate("(Get-Location -PSProvider FileSystem).ProviderPath", "")!;
 
     // $topology | Install-EtcdStaticPod -Member …, and Import-EtcdTopology ./etcd.yaml | …
     private static object? First(CommandAst command) => (command.Parent as PipelineAst)?.PipelineElements[0] switch
     {
         CommandExpressionAst { Expression: VariableExpressionAst variable }
-            => Ask("Get-Variable -Name $args[0] -ValueOnly -ErrorAction Ignore", variable.VariablePath.UserPath),
+            => Evaluate("Get-Variable -Name $args[0] -ValueOnly -ErrorAction Ignore", variable.VariablePath.UserPath),
         CommandAst import when import.GetCommandName() == "Import-EtcdTopology" && import.CommandElements.Count > 1
             => (import.CommandElements[^1] as StringConstantExpressionAst)?.Value,
         _ => null,
     };
 
-    private static object? Ask(string script, string argument)
+    private static object? Evaluate(string script, string argument)
     {
         using PowerShell shell = PowerShell.Create(RunspaceMode.CurrentRunspace);
         return shell.AddScript(script).AddArgument(argument).Invoke().FirstOrDefault()?.BaseObject;

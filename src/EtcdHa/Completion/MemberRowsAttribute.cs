@@ -17,12 +17,12 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 
     /// <summary>Creates a member from each hashtable and row. PowerShell converts any other input.</summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
-        => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Made) : Made(inputData);
+        => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 
     /// <summary>Returns the error of a placeholder member, or null for a valid member.</summary>
     internal static Exception? RefusalOf(EtcdMember member) => Refused.TryGetValue(member, out Exception? refusal) ? refusal : null;
 
-    private static object? Made(object? item)
+    private static object? Convert(object? item)
     {
         if (item.Unwrapped() is not (IDictionary or PSCustomObject))
         {
@@ -32,8 +32,8 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
         try
         {
             return item.Unwrapped() is IDictionary parameters
-                ? MadeByAttribute.Make(typeof(NewEtcdMemberCommand), parameters)
-                : MadeByAttribute.Make(typeof(NewEtcdMemberCommand), new Hashtable(), item);
+                ? MadeByAttribute.Create(typeof(NewEtcdMemberCommand), parameters)
+                : MadeByAttribute.Create(typeof(NewEtcdMemberCommand), new Hashtable(), item);
         }
         catch (ArgumentTransformationMetadataException e)
         {

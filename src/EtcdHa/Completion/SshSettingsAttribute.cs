@@ -20,7 +20,7 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
 
         // New-EtcdSshTarget requires a host name, so pass a placeholder.
         var parameters = new Hashtable(given) { [nameof(NewEtcdSshTargetCommand.HostName)] = "host" };
-        var target = (EtcdSshTarget)MadeByAttribute.Make(typeof(NewEtcdSshTargetCommand), parameters);
+        var target = (EtcdSshTarget)MadeByAttribute.Create(typeof(NewEtcdSshTargetCommand), parameters);
         (string Name, object? Value)[] own =
         [
             ("HostName", given.Keys.Cast<object>().FirstOrDefault(key => "HostName".Equals($"{key}", StringComparison.OrdinalIgnoreCase))),

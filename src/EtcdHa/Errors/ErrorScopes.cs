@@ -50,7 +50,7 @@ internal static class ErrorScopes
         }
     }
 
-    private static void Attempt(Action<ErrorRecord> tell, object? target, Action work, string? place)
+    private static void Attempt(Action<ErrorRecord> report, object? target, Action work, string? place)
     {
         try
         {
@@ -58,7 +58,7 @@ internal static class ErrorScopes
         }
         catch (EtcdHaException e)
         {
-            tell(ErrorRecords.From(e, target, place));
+            report(ErrorRecords.From(e, target, place));
         }
     }
 }

@@ -41,7 +41,7 @@ public static class Display
     public static string Where(EtcdRunJournal run) => run.Member?.Name ?? run.HostName ?? "workstation";
 
     /// <summary>The location of a certificate: a member, a control plane host, or <c>workstation</c>.</summary>
-    public static string Where(EtcdFoundCertificate certificate) => certificate.Member?.Name ?? certificate.HostName ?? "workstation";
+    public static string Where(EtcdCertificateStatus certificate) => certificate.Member?.Name ?? certificate.HostName ?? "workstation";
 
     /// <summary>The role of a member, without the progress of a learner, which is too wide for a table.</summary>
     public static string Role(EtcdEndpointHealth health) => health.IsLearner == true ? "learner" : health.Role ?? "";
@@ -53,14 +53,14 @@ public static class Display
     public static string Tone(object value) => value switch
     {
         false or EtcdCheckSeverity.Error or EtcdPlanStepOutcome.Failed or EtcdRunOutcome.Failed or EtcdRunState.Failed
-            or EtcdQuorumVerdict.No or EtcdMemberService.NotServing or EtcdSshHostKeyStatus.Changed or EtcdSshHostKeyStatus.Revoked
-            or EtcdSnapshotIntegrity.Invalid or EtcdSnapshotProof.Different or >= EtcdCertificateState.SanMissing
-            or >= EtcdMemberState.NotStarted and < EtcdMemberState.NotInTopology or EtcdAlarmKind or >= EtcdDataState.Undecided
+            or EtcdQuorumVerdict.Deny or EtcdServingState.NotServing or EtcdSshHostKeyStatus.Changed or EtcdSshHostKeyStatus.Revoked
+            or EtcdSnapshotIntegrity.Invalid or EtcdSnapshotHashCheck.Mismatch or >= EtcdCertificateState.SanMissing
+            or >= EtcdMemberState.NotStarted and < EtcdMemberState.NotInTopology or EtcdAlarmKind or >= EtcdDataState.NoMajority
             or >= EtcdBackupScheduleState.Stale or EtcdClusterState.NoQuorum or EtcdPhaseOutcome.Failed => "Error",
         EtcdCheckSeverity.Warning or EtcdPlanStepOutcome.Skipped or EtcdRunOutcome.Partial or EtcdRunOutcome.Stopped or EtcdRunState.Stopped
-            or EtcdRunState.Interrupted or EtcdQuorumVerdict.Wait or EtcdMemberService.Unknown or EtcdSshHostKeyStatus.Unknown
-            or EtcdSshHostKeyStatus.Invalid or EtcdSnapshotIntegrity.Unsealed or EtcdSnapshotProof.NoLongerPossible
-            or EtcdSnapshotProof.Unknown or > EtcdCertificateState.Ok or EtcdMemberState.Unknown or > EtcdMemberState.Serving
+            or EtcdRunState.Interrupted or EtcdQuorumVerdict.Wait or EtcdServingState.Unknown or EtcdSshHostKeyStatus.Unknown
+            or EtcdSshHostKeyStatus.Invalid or EtcdSnapshotIntegrity.NoChecksum or EtcdSnapshotHashCheck.Compacted
+            or EtcdSnapshotHashCheck.Unknown or > EtcdCertificateState.Ok or EtcdMemberState.Unknown or > EtcdMemberState.Serving
             or EtcdDataState.Unknown or > EtcdBackupScheduleState.Ok or > EtcdClusterState.Ok => "Warning",
         _ => "",
     };
@@ -185,7 +185,7 @@ public static class Display
     public static string FindingAndRemedy(EtcdHostCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
 
     /// <inheritdoc cref="FindingAndRemedy(EtcdHostCheck)"/>
-    public static string UpdateFinding(EtcdUpdateCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
+    public static string UpdateFinding(EtcdUpgradeCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
 
     /// <summary>The reason for a member's state, followed by the remedy.</summary>
     public static string ReasonAndRemedy(EtcdMemberStatus member) => TwoLines(member.Reason, member.Remedy);
@@ -209,8 +209,8 @@ public static class Display
     public static string CommandAndStep(EtcdRunJournal run) => TwoLines(run.Command, run.StepInFlight?.ToString() ?? "");
 
     /// <summary>The distinct results of the probes: <c>new CA accepted, old CA rejected</c>.</summary>
-    public static string Probes(IEnumerable<EtcdAuthorityProbe> probes)
-        => Joined(probes.Select(p => $"{(p.IsStaying ? "new" : "old")} CA {(p.IsAccepted ? "accepted" : "rejected")}").Distinct());
+    public static string Probes(IEnumerable<EtcdCaProbe> probes)
+        => Joined(probes.Select(p => $"{(p.IsTargetCa ? "new" : "old")} CA {(p.IsAccepted ? "accepted" : "rejected")}").Distinct());
 
     private static string FindingAndRemedy(EtcdCheckSeverity severity, string finding, string remedy)
         => TwoLines(finding, severity < EtcdCheckSeverity.Warning ? "" : remedy);

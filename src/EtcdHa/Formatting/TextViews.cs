@@ -16,14 +16,14 @@ public static partial class TextViews
     /// <summary>One entry of the numbered list: what to do, which data is lost, and the command.</summary>
     public static IReadOnlyList<string> RecoveryOption(EtcdRecoveryOption option)
     {
-        if (option.Way == EtcdRecoveryWay.None)
+        if (option.Method == EtcdRecoveryMethod.None)
         {
-            return [.. Wrap($"-  Not usable: {option.Source}"), .. Field("Reason", option.Has)];
+            return [.. Wrap($"-  Not usable: {option.Source}"), .. Field("Reason", option.AvailableData)];
         }
 
         string?[] found =
         [
-            option.Has,
+            option.AvailableData,
             option.Revision is { } revision ? string.Create(CultureInfo.InvariantCulture, $"revision {revision}") : null,
             option.WrittenAt is { } time ? $"written {Display.Moment(time)}" : null,
         ];
@@ -31,7 +31,7 @@ public static partial class TextViews
         [
             .. Wrap($"{option.Number}. {option.Description}"),
             .. Field("Found", string.Join(", ", found.OfType<string>())),
-            .. Field("Data loss", option.Loses.Length > 0 ? option.Loses : "none"),
+            .. Field("Data loss", option.DataLoss.Length > 0 ? option.DataLoss : "none"),
 
             // The command is not wrapped here, so that it can be copied from a wide window.
             .. option.Command.Length > 0 ? [$"   Command:    {option.Command}"] : Array.Empty<string>(),

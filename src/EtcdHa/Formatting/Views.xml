@@ -104,7 +104,7 @@
     <Column As="Joined">SubjectAlternativeName</Column>
   </Table>
   <!-- Not grouped, because the rows are sorted by expiry date. -->
-  <Table Type="EtcdFoundCertificate">
+  <Table Type="EtcdCertificateStatus">
     <Column As="Date">NotAfter</Column>
     <Column Align="Right">DaysLeft</Column>
     <Column Tone="true">State</Column>
@@ -201,21 +201,21 @@
   <Text Type="EtcdRecoveryOption">$_ -is [EtcdHa.EtcdRecoveryOption] ? [EtcdHa.Formatting.TextViews]::RecoveryOption($_) : "$_"</Text>
   <Table Type="EtcdRecoveryOption" View="Table" Wrap="true">
     <Column Align="Right">Number</Column>
-    <Column Label="Method">Way</Column>
+    <Column>Method</Column>
     <Column Align="Right">Revision</Column>
     <Column As="Moment">WrittenAt</Column>
     <Column>Source</Column>
   </Table>
-  <Table Type="EtcdAuthorityUpdate" Wrap="true">
-    <Column>Pass</Column>
+  <Table Type="EtcdCaRotationResult" Wrap="true">
+    <Column>Phase</Column>
     <Column>Member</Column>
     <Column>Status</Column>
     <Column As="Took" Align="Right">Duration</Column>
     <Column As="Probes">Probes</Column>
   </Table>
-  <Table Type="EtcdAuthorityProbe">
+  <Table Type="EtcdCaProbe">
     <Column>Url</Column>
-    <Column Label="IsNewCa">IsStaying</Column>
+    <Column Label="IsNewCa">IsTargetCa</Column>
     <Column>IsAccepted</Column>
   </Table>
   <Table Type="EtcdAlarm" Wrap="true">
@@ -236,13 +236,13 @@
     <Column>Step</Column>
     <Column As="Joined">Member</Column>
     <Column Tone="true">Verdict</Column>
-    <Column Align="Right" Label="Remaining">Staying</Column>
+    <Column Align="Right">Remaining</Column>
     <Column Align="Right">Quorum</Column>
     <Column Row="TextAndRemedy">Text</Column>
   </Table>
   <Table Type="EtcdQuorumMember" Wrap="true">
     <Column>Name</Column>
-    <Column Tone="true" Label="Health">Service</Column>
+    <Column Tone="true" Label="Health">ServingState</Column>
     <Column>IsLeader</Column>
     <Column>IsLearner</Column>
     <Column>Id</Column>
@@ -263,7 +263,7 @@
     <Column>Voters</Column>
     <Column Label="Healthy">Serving</Column>
     <Column>Quorum</Column>
-    <Column Label="FaultTolerance">SpareFailures</Column>
+    <Column Label="FaultTolerance">FaultTolerance</Column>
     <Column>Leader</Column>
     <Column As="Joined">Members</Column>
     <Column As="Joined" Optional="true">Problems</Column>
@@ -281,7 +281,7 @@
     <Column>Check</Column>
     <Column Row="FindingAndRemedy">Finding</Column>
   </Table>
-  <Table Type="EtcdUpdateCheck" Wrap="true">
+  <Table Type="EtcdUpgradeCheck" Wrap="true">
     <Column Tone="true">Severity</Column>
     <Column>Check</Column>
     <Column Row="UpdateFinding">Finding</Column>
@@ -305,7 +305,7 @@
     <Column>HostName</Column>
     <Column>Status</Column>
     <Column Align="Right">Changed</Column>
-    <Column>CertificateOf</Column>
+    <Column>SourceMember</Column>
     <Column As="Date">NotAfter</Column>
     <Column As="Took" Align="Right">Duration</Column>
   </Table>
@@ -313,7 +313,7 @@
     <Column>HostName</Column>
     <Column>Source</Column>
     <Column>Endpoint</Column>
-    <Column>EndpointOf</Column>
+    <Column>EndpointMember</Column>
     <Column>State</Column>
   </Table>
   <Table Type="EtcdExternalConfigUpdate" Wrap="true">
@@ -352,7 +352,7 @@
   </Table>
   <Table Type="EtcdSnapshot" Wrap="true">
     <Column Tone="true">Integrity</Column>
-    <Column Tone="true" Label="LiveCheck">LiveProof</Column>
+    <Column Tone="true" Label="LiveCheck">HashCheck</Column>
     <Column>Boot</Column>
     <Column Align="Right">Revision</Column>
     <Column As="Bytes" Align="Right">Length</Column>
@@ -393,7 +393,7 @@
     <Column>Image</Column>
     <Column>Path</Column>
   </Table>
-  <Table Type="EtcdContainerImage">
+  <Table Type="EtcdImageReference">
     <Column>Image</Column>
     <Column>EtcdVersion</Column>
     <Column>KubernetesVersion</Column>

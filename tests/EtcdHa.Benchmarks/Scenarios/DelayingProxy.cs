@@ -51,18 +51,18 @@ internal sealed class DelayingProxy : IDisposable
 
     private Task CarryAsync(Socket from, Socket to)
     {
-        BlockingCollection<(long Came, byte[] Bytes)> way = [];
+        BlockingCollection<(long Came, byte[] Bytes)> path = [];
         _ = OnThread(() =>
         {
             byte[] buffer = new byte[1 << 16];
             while (from.Receive(buffer) is > 0 and int count)
             {
-                way.Add((Stopwatch.GetTimestamp(), buffer[..count]));
+                path.Add((Stopwatch.GetTimestamp(), buffer[..count]));
             }
-        }).ContinueWith(_ => way.CompleteAdding(), TaskScheduler.Default);
+        }).ContinueWith(_ => path.CompleteAdding(), TaskScheduler.Default);
         return OnThread(() =>
         {
-            foreach ((long came, byte[] bytes) in way.GetConsumingEnumerable())
+            foreach ((long came, byte[] bytes) in path.GetConsumingEnumerable())
             {
                 Thread.Sleep((int)Math.Max(0, Math.Round((_roundTrip / 2 - Stopwatch.GetElapsedTime(came)).TotalMilliseconds)));
                 to.Send(bytes);

@@ -52,10 +52,10 @@ internal sealed class LabCluster : IDisposable
     /// <returns>The milliseconds that it tells; 0 when it tells none.</returns>
     public async Task<double> RivalAsync(string function, string argument = "")
     {
-        string told = await Programs.RunAsync(
+        string reported = await Programs.RunAsync(
             "env", "", "-C", Folder, $"HOSTS={string.Join(' ', _members.Select(m => $"{m.Name}={m.Address}"))}",
             $"KUBEADM={Bench.Kubeadm}", $"ALGORITHM={_algorithm}", "timeout", "180", "bash", Bench.Script("rivals.sh"), function, argument);
-        return told.Length == 0 ? 0 : double.Parse(told, CultureInfo.InvariantCulture);
+        return reported.Length == 0 ? 0 : double.Parse(reported, CultureInfo.InvariantCulture);
     }
 
     public void Dispose() => Array.ForEach(_proxies, proxy => proxy.Dispose());

@@ -70,11 +70,11 @@ internal sealed record FakeHealth : IEtcdClusterClient
     public Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken)
     {
         Leader = Moves(topology.Members[int.Parse(targetId, CultureInfo.InvariantCulture)].Name)
-            ?? throw new EtcdClusterException(EtcdError.EtcdLeaderNotMoved, leader, "timed out");
+            ?? throw new EtcdClusterException(EtcdError.LeaderTransferFailed, leader, "timed out");
         return Task.CompletedTask;
     }
 
-    public Task ChangeMembersAsync(EtcdTopology topology, EtcdMember speaker, MemberChange change, CancellationToken cancellationToken)
+    public Task ChangeMembersAsync(EtcdTopology topology, EtcdMember endpoint, MemberChange change, CancellationToken cancellationToken)
     {
         Change(change);
         return Task.CompletedTask;
@@ -91,7 +91,7 @@ internal sealed record FakeHealth : IEtcdClusterClient
         => Snapshot(destination);
 
     public Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken)
-        => Care(member, call.What).ContinueWith(_ => default(T)!, TaskScheduler.Default);
+        => Care(member, call.Name).ContinueWith(_ => default(T)!, TaskScheduler.Default);
 
     private static EtcdEndpointHealth Silent(EtcdEndpointHealth row)
         => new() { Endpoint = row.Endpoint, Topology = row.Topology, Member = row.Member, Healthy = false, Took = default, Error = "timed out" };

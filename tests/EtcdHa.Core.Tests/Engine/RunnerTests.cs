@@ -29,11 +29,11 @@ public sealed class RunnerTests : IDisposable
     {
         EtcdOperation run = await RunAsync(context =>
         [
-            Changing("a") with { Preconditions = [Fail(EtcdError.EtcdStillServes)] },
+            Changing("a") with { Preconditions = [Fail(EtcdError.ClusterHasQuorum)] },
             Changing("b") with { Preconditions = [_ => ReportHost(context)] },
         ]);
 
-        Assert.Equal(["EtcdStillServes", "EtcdMemberServes"], run.ErrorIds());
+        Assert.Equal(["ClusterHasQuorum", "MemberAlreadyHealthy"], run.ErrorIds());
         Assert.Equal(EtcdRunOutcome.Refused, run.Outcome);
         Assert.Equal(["observe"], _calls);
         Assert.False(Directory.Exists(_folder["staging"]));
@@ -47,7 +47,7 @@ public sealed class RunnerTests : IDisposable
         EtcdOperation run = await RunAsync(context =>
         [
             Changing("a"),
-            Changing("b") with { Apply = throws ? Fail(EtcdError.EtcdMemberServes) : _ => ReportHost(context), Verify = Step("verify b"), OnFailure = Step("undo b") },
+            Changing("b") with { Apply = throws ? Fail(EtcdError.MemberAlreadyHealthy) : _ => ReportHost(context), Verify = Step("verify b"), OnFailure = Step("undo b") },
             Changing("c"),
         ]);
 
@@ -80,11 +80,11 @@ public sealed class RunnerTests : IDisposable
     [Fact]
     public async Task A_host_that_was_left_out_makes_the_run_an_error_after_all_phases()
     {
-        Failure leftOut = new(new EtcdClusterException(EtcdError.EtcdMemberServes, "infra1"));
+        Failure leftOut = new(new EtcdClusterException(EtcdError.MemberAlreadyHealthy, "infra1"));
 
         EtcdOperation run = await Context.RunAsync(context => new Listed(context, () => Plan([Changing("a")]) with { LeftOut = [leftOut] }));
 
-        Assert.Equal((EtcdRunOutcome.Partial, "EtcdMemberServes", "apply a"), (run.Outcome, Assert.Single(run.ErrorIds()), _calls[^1]));
+        Assert.Equal((EtcdRunOutcome.Partial, "MemberAlreadyHealthy", "apply a"), (run.Outcome, Assert.Single(run.ErrorIds()), _calls[^1]));
     }
 
     [Fact]
@@ -92,23 +92,23 @@ public sealed class RunnerTests : IDisposable
     {
         EtcdOperation run = await RunAsync(context =>
         [
-            Changing("a") with { Verify = token => Task.Run(() => context.Events.Incomplete(new EtcdClusterException(EtcdError.EtcdMemberServes, "infra0")), token) },
+            Changing("a") with { Verify = token => Task.Run(() => context.Events.Incomplete(new EtcdClusterException(EtcdError.MemberAlreadyHealthy, "infra0")), token) },
             Changing("b"),
         ]);
 
         Assert.Equal([EtcdPhaseOutcome.Failed, EtcdPhaseOutcome.Completed], run.Phases.Select(phase => phase.Outcome));
-        Assert.Equal((EtcdRunOutcome.Partial, "EtcdMemberServes"), (run.Outcome, Assert.Single(run.ErrorIds())));
+        Assert.Equal((EtcdRunOutcome.Partial, "MemberAlreadyHealthy"), (run.Outcome, Assert.Single(run.ErrorIds())));
     }
 
     [Fact]
     public async Task A_host_that_was_left_out_is_also_reported_when_a_precondition_fails()
     {
-        Failure leftOut = new(new EtcdClusterException(EtcdError.EtcdMemberServes, "infra1"));
-        Phase refused = Changing("a") with { Preconditions = [Fail(EtcdError.EtcdStillServes)] };
+        Failure leftOut = new(new EtcdClusterException(EtcdError.MemberAlreadyHealthy, "infra1"));
+        Phase refused = Changing("a") with { Preconditions = [Fail(EtcdError.ClusterHasQuorum)] };
 
         EtcdOperation run = await Context.RunAsync(context => new Listed(context, () => Plan([refused]) with { LeftOut = [leftOut] }));
 
-        Assert.Equal(["EtcdStillServes", "EtcdMemberServes"], run.ErrorIds());
+        Assert.Equal(["ClusterHasQuorum", "MemberAlreadyHealthy"], run.ErrorIds());
     }
 
     [Theory]
@@ -123,7 +123,7 @@ public sealed class RunnerTests : IDisposable
             Changing("c"),
         ]);
 
-        Assert.Equal((expected, "EtcdMemberServes", canContinue), (run.Outcome, Assert.Single(run.ErrorIds()), _calls.Contains("apply c")));
+        Assert.Equal((expected, "MemberAlreadyHealthy", canContinue), (run.Outcome, Assert.Single(run.ErrorIds()), _calls.Contains("apply c")));
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class RunnerTests : IDisposable
         EtcdOperation run = await RunAsync(_ =>
         [
             new("a", "Check it") { Verify = Step("verify a") },
-            new("b", "Check it") { Verify = Fail(EtcdError.EtcdStillServes), IsAlwaysVerified = true },
+            new("b", "Check it") { Verify = Fail(EtcdError.ClusterHasQuorum), IsAlwaysVerified = true },
         ]);
 
         Assert.Equal((EtcdRunOutcome.Failed, "b"), (run.Outcome, Assert.Single(run.Phases).Id));
@@ -187,7 +187,7 @@ public sealed class RunnerTests : IDisposable
 
     private static Task ReportHost(ClusterContext context)
     {
-        context.Events.HostFailed(context.Topology.Members[0], new EtcdClusterException(EtcdError.EtcdMemberServes, "infra0"));
+        context.Events.HostFailed(context.Topology.Members[0], new EtcdClusterException(EtcdError.MemberAlreadyHealthy, "infra0"));
         return Task.CompletedTask;
     }
 

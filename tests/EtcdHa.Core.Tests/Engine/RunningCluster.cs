@@ -155,7 +155,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     public async Task CorruptAsync(int member, string value, string other)
     {
         string path = _hosts[member]["/var/lib/etcd/member/snap/db"];
-        byte[] wanted = Encoding.UTF8.GetBytes(value);
+        byte[] desired = Encoding.UTF8.GetBytes(value);
         while (TestHost.Run("grep", "-qa", value, path) != 0)
         {
             await Task.Delay(100, Token);
@@ -163,7 +163,7 @@ internal sealed class RunningCluster : IAsyncDisposable
 
         _etcds[member].Dispose();
         byte[] data = await File.ReadAllBytesAsync(path, Token);
-        while (data.AsSpan().IndexOf(wanted) is var at and >= 0)
+        while (data.AsSpan().IndexOf(desired) is var at and >= 0)
         {
             Encoding.UTF8.GetBytes(other).CopyTo(data, at);
         }
@@ -241,7 +241,7 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     /// <summary>Asks until the members are as wanted.</summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> WaitAsync(
-        Func<IReadOnlyList<EtcdEndpointHealth>, bool> wanted, string? authorityKey = null)
+        Func<IReadOnlyList<EtcdEndpointHealth>, bool> desired, string? authorityKey = null)
     {
         using EtcdClientCredentials client = Client(authorityKey ?? File.ReadAllText(Folder.CaKeyPath));
         using var limit = new CancellationTokenSource(HangGuard.Limit);
@@ -251,7 +251,7 @@ internal sealed class RunningCluster : IAsyncDisposable
             await Task.Delay(100, Token);
             rows = await Probe().CheckAllAsync(Topology, new EtcdAccess(client, TimeSpan.FromSeconds(5)), Token);
         }
-        while (!wanted(rows) && !limit.IsCancellationRequested);
+        while (!desired(rows) && !limit.IsCancellationRequested);
         return rows;
     }
 

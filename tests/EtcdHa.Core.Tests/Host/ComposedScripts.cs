@@ -56,9 +56,9 @@ public sealed partial class ComposedScripts : IDisposable
     }
 
     // path:line:column: what is wrong; becomes: the line, and what is wrong.
-    private static string Finding(string told)
+    private static string Finding(string reported)
     {
-        string[] part = told.Split(':', 4);
+        string[] part = reported.Split(':', 4);
         return $"{File.ReadLines(part[0]).ElementAt(int.Parse(part[1], CultureInfo.InvariantCulture) - 1).Trim()} — {part[3].Trim()}";
     }
 

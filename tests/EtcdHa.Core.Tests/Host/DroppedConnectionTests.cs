@@ -146,7 +146,7 @@ public sealed class DroppedConnectionTests
     [InlineData("SshHostUnreachable", true)]
     [InlineData("SshConnectTimeout", true)]
     [InlineData("SshConnectFailed", true)]
-    [InlineData("SshLoginRefused", false)]
+    [InlineData("SshAuthenticationFailed", false)]
     [InlineData("SshHostKeyChanged", false)]
     public async Task What_another_attempt_cannot_mend_is_not_tried_again_also_when_connecting_anew(string errorId, bool isRetried)
     {
@@ -154,7 +154,7 @@ public sealed class DroppedConnectionTests
         {
             OnCommand = command => command == 1 ? new SshFault { BreakInputAt = 5 } : null,
             OnConnect = connection => connection != 2 ? null
-                : errorId == "SshLoginRefused" ? new EtcdSshAuthenticationException(Enum.Parse<EtcdError>(errorId), "x", "y", "z", "")
+                : errorId == "SshAuthenticationFailed" ? new EtcdSshAuthenticationException(Enum.Parse<EtcdError>(errorId), "x", "y", "z", "")
                 : errorId == "SshHostKeyChanged" ? new EtcdSshHostKeyException(Enum.Parse<EtcdError>(errorId), "x", "y", "z", "a", "b", "c", "d", "e", "f")
                 : new EtcdSshException(Enum.Parse<EtcdError>(errorId), "x", "y"),
         };
@@ -207,7 +207,7 @@ public sealed class DroppedConnectionTests
     {
         FaultySshConnector connector = new(FakeSshTransport.Broken());
         await using HostSession session = await HostSession.OpenAsync(
-            connector, TestHost.Target, null, Token, policy: new DropPolicy([TimeSpan.FromMinutes(5)]));
+            connector, TestHost.Target, null, Token, policy: new ReconnectPolicy([TimeSpan.FromMinutes(5)]));
         using CancellationTokenSource cancel = new(TimeSpan.FromMilliseconds(100));
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => session.ObserveAsync([], cancel.Token).WaitAsync(TimeSpan.FromSeconds(60), Token));
@@ -243,7 +243,7 @@ public sealed class DroppedConnectionTests
 
     private Task<HostSession> OpenAsync(ISshConnector connector, TimeSpan pause = default, ResolvedSshTarget? target = null) => HostSession.OpenAsync(
         connector, target ?? TestHost.Target, TestHost.RunOf("20261126T104227Z-00000002"), Token,
-        new OperationLog(_verbose.Enqueue, _ => { }), new DropPolicy([pause, pause]));
+        new OperationLog(_verbose.Enqueue, _ => { }), new ReconnectPolicy([pause, pause]));
 
     private static async Task<(IReadOnlyList<StepChange> Changes, HostState State, byte[] Sent)> PlanAsync(TestHost host)
     {

@@ -34,7 +34,7 @@ public sealed class EtcdLogTests
     [InlineData(false, "flag provided but not defined: -no-such")]
     [InlineData(true, "")]
     public void Without_an_error_the_last_line_counts_where_etcd_does_not_run(bool isRunning, string words)
-        => Assert.Equal(words, EtcdLog.LastWords([Chatter, "", "flag provided but not defined: -no-such"], isRunning));
+        => Assert.Equal(words, EtcdLog.LastErrors([Chatter, "", "flag provided but not defined: -no-such"], isRunning));
 
     [Fact]
     public void What_is_wrong_with_a_flag_counts_and_not_the_usage_text_after_it()
@@ -58,5 +58,5 @@ public sealed class EtcdLogTests
         Assert.Equal(newer, EtcdLog.Since([.. older, .. newer], new DateTimeOffset(2026, 11, 26, 15, 14, 43, TimeSpan.Zero)));
     }
 
-    private static string Of(params string[] lines) => EtcdLog.LastWords(lines, isRunning: false);
+    private static string Of(params string[] lines) => EtcdLog.LastErrors(lines, isRunning: false);
 }

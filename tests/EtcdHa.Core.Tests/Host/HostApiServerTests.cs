@@ -19,8 +19,8 @@ public sealed class HostApiServerTests
     public async Task One_that_refuses_strangers_has_only_just_started(string status, bool isReady)
     {
         await using TestHost host = await TestHost.CreateAsync();
-        using TestCa authority = new();
-        (string pem, string key) = authority.Issue("kube-apiserver", ["10.96.0.1"]);
+        using TestCa ca = new();
+        (string pem, string key) = ca.Issue("kube-apiserver", ["10.96.0.1"]);
         using var certificate = X509Certificate2.CreateFromPem(pem, key);
         await using var server = TestListener.Start(async (stream, stop) =>
         {

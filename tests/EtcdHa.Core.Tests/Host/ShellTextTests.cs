@@ -22,15 +22,15 @@ public sealed partial class ShellTextTests
         { "paths", StatScript.Script([Hostile, "~/" + Hostile], []) },
         { "units", StatScript.Script([], [Hostile]) },
         { "files", MemberFilesInspection.Query(Hostile, [Hostile + ".crt", Hostile + ".key"], new Dictionary<string, StagedKey>()).Script },
-        { "restart", UnitRestart.Script(Hostile, isEnabled: false, isProvenLater: false) },
+        { "restart", UnitRestart.Script(Hostile, isEnabled: false, isVerifiedLater: false) },
         { "wait", UnitRestart.WaitScript(Hostile, TimeSpan.FromSeconds(5), new("host", $"since|{Hostile}\nproof|{Hostile}")) },
         { "placement", HostPlacement.Script(Changes(), State(), "0123456789ABCDEF").Script },
         { "data directory", DataDirectoryState.Query(Samples.Page() with { DataDirectory = Hostile }, Samples.Page().Members[0]).Script },
         { "etcds", EtcdProcess.Query(Samples.Page() with { DataDirectory = Hostile }).Script },
         { "backup", BackupScript.For(Samples.Page() with { DataDirectory = Hostile, CertificatesDirectory = Hostile }, Samples.Page().Members[0], new()) },
-        { "lock", HostLockScript.Around(Run(), false, Hostile, Hostile, [Hostile], "true\n") },
+        { "lock", HostLockScript.Wrap(Run(), false, Hostile, Hostile, [Hostile], "true\n") },
         { "lock taken", HostLockScript.Acquire(Run(), true) },
-        { "lock kept", HostLockScript.Beat(Run()) + HostLockScript.Release(Run()) },
+        { "lock kept", HostLockScript.Heartbeat(Run()) + HostLockScript.Release(Run()) },
     };
 
     [Theory]

@@ -102,7 +102,7 @@ internal sealed class TestHost : IAsyncDisposable
 
     /// <summary>One more connection; null: one that only looks.</summary>
     public Task<HostSession> OpenAsync(HostRun? run) => HostSession.OpenAsync(
-        new FakeSshConnector(_ => _transport), Target, run, TestContext.Current.CancellationToken, OperationLog.Silent, DropPolicy.Never);
+        new FakeSshConnector(_ => _transport), Target, run, TestContext.Current.CancellationToken, OperationLog.Silent, ReconnectPolicy.Never);
 
     /// <summary>A topology's first member on this host.</summary>
     public static MemberTarget Site(EtcdTopology topology, string stagingPath = "/staging") => new(topology, topology.Members[0], HostName, stagingPath);

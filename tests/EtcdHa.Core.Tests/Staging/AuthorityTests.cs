@@ -19,16 +19,16 @@ public sealed class AuthorityTests : IDisposable
     [Fact]
     public async Task A_new_CA_is_described()
     {
-        EtcdCertificateAuthority authority = await Ensure();
+        EtcdCertificateAuthority ca = await Ensure();
 
-        Assert.Equal(EtcdChange.Created, authority.Status);
-        Assert.True(authority.HasKey);
-        Assert.Equal(_staging.CaKeyPath, authority.KeyPath);
-        Assert.Equal(("etcd/ca", "CN=etcd-ca", EtcdKeyAlgorithm.EcdsaP256), (authority.Name, authority.Subject, authority.KeyAlgorithm));
-        Assert.Equal(["etcd-ca"], authority.SubjectAlternativeName);
-        Assert.Equal(_staging.Path, authority.StagingPath);
-        Assert.Same(_topology, authority.Topology);
-        Assert.Equal(TimeSpan.Zero, authority.NotAfter.Offset);
+        Assert.Equal(EtcdChange.Created, ca.Status);
+        Assert.True(ca.HasKey);
+        Assert.Equal(_staging.CaKeyPath, ca.KeyPath);
+        Assert.Equal(("etcd/ca", "CN=etcd-ca", EtcdKeyAlgorithm.EcdsaP256), (ca.Name, ca.Subject, ca.KeyAlgorithm));
+        Assert.Equal(["etcd-ca"], ca.SubjectAlternativeName);
+        Assert.Equal(_staging.Path, ca.StagingPath);
+        Assert.Same(_topology, ca.Topology);
+        Assert.Equal(TimeSpan.Zero, ca.NotAfter.Offset);
     }
 
     // Case 1.
@@ -52,10 +52,10 @@ public sealed class AuthorityTests : IDisposable
     {
         await Ensure();
         File.Delete(_staging.CaKeyPath);
-        EtcdCertificateAuthority authority = await Ensure();
+        EtcdCertificateAuthority ca = await Ensure();
 
-        Assert.False(authority.HasKey);
-        Assert.Equal(EtcdChange.Unchanged, authority.Status);
+        Assert.False(ca.HasKey);
+        Assert.Equal(EtcdChange.Unchanged, ca.Status);
         Assert.False(File.Exists(_staging.CaKeyPath));
     }
 
@@ -67,14 +67,14 @@ public sealed class AuthorityTests : IDisposable
         byte[] key = File.ReadAllBytes(_staging.CaKeyPath);
         File.Delete(_staging.CaCertificatePath);
 
-        await AssertWrong("CertificateAuthorityKeyAlone", Ensure);
+        await AssertWrong("CaCertificateMissing", Ensure);
         Assert.Equal(key, File.ReadAllBytes(_staging.CaKeyPath));
     }
 
     // Case 11.
     [Fact]
     public void Reading_a_CA_that_is_not_there_says_so()
-        => Assert.Equal("CertificateAuthorityMissing", Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Read(Make.Now)).ErrorId);
+        => Assert.Equal("CaNotFound", Assert.Throws<EtcdCertificateException>(() => _staging.Ca.Read(Make.Now)).ErrorId);
 
     // Case 12: kubeadm reuses it without a word.
     [Fact]
@@ -85,7 +85,7 @@ public sealed class AuthorityTests : IDisposable
         File.Copy(_staging.CertificatePath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.CaCertificatePath, overwrite: true);
         File.Copy(_staging.KeyPath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.CaKeyPath, overwrite: true);
 
-        EtcdCertificateException error = await AssertWrong("CertificateNotCA", Ensure);
+        EtcdCertificateException error = await AssertWrong("CertificateNotCa", Ensure);
         Assert.Equal($"{_staging.CaCertificatePath} cannot be used as the etcd CA: the certificate is not a certificate authority.", error.Message);
     }
 
@@ -102,13 +102,13 @@ public sealed class AuthorityTests : IDisposable
         Assert.Contains("New-EtcdCertificateAuthority", error.RecommendedAction, StringComparison.Ordinal);
         foreach (EtcdMember member in _topology.Members)
         {
-            await AssertWrong("CertificateExpired", () => _staging.Certificates(_topology, member, later).EnsureAsync(CertificateReplacement.Wrong, default));
+            await AssertWrong("CertificateExpired", () => _staging.Certificates(_topology, member, later).EnsureAsync(CertificateReplacement.Invalid, default));
         }
 
         File.Delete(_staging.CaCertificatePath);
         File.Delete(_staging.CaKeyPath);
         Assert.Equal(EtcdChange.Created, (await Ensure(later)).Status);
-        EtcdCertificateSet anew = await _staging.Certificates(_topology, _topology.Members[0], later).EnsureAsync(CertificateReplacement.Wrong, default);
+        EtcdCertificateSet anew = await _staging.Certificates(_topology, _topology.Members[0], later).EnsureAsync(CertificateReplacement.Invalid, default);
         Assert.All(anew.Certificates, c => Assert.Equal(EtcdChange.Updated, c.Status));
     }
 
@@ -204,7 +204,7 @@ public sealed class AuthorityTests : IDisposable
         using PemWithKey second = Make.Authority();
         Import(first.Pem, Make.KeyText(first));
 
-        Assert.Equal("CertificateAuthorityExists", Assert.Throws<EtcdCertificateException>(() => Import(second.Pem, Make.KeyText(second))).ErrorId);
+        Assert.Equal("CaAlreadyExists", Assert.Throws<EtcdCertificateException>(() => Import(second.Pem, Make.KeyText(second))).ErrorId);
         Assert.Equal(first.Pem, File.ReadAllText(_staging.CaCertificatePath));
         Assert.Equal(EtcdChange.Updated, Import(second.Pem, Make.KeyText(second), force: true).Status);
         Assert.Equal(Make.KeyText(second), File.ReadAllText(_staging.CaKeyPath));
@@ -221,7 +221,7 @@ public sealed class AuthorityTests : IDisposable
         Import(source.Pem, Make.KeyText(source));
         File.Delete(_staging.CaCertificatePath);
 
-        Assert.Equal("CertificateAuthorityExists", Assert.Throws<EtcdCertificateException>(() => Import(stranger.Pem, Make.KeyText(stranger))).ErrorId);
+        Assert.Equal("CaAlreadyExists", Assert.Throws<EtcdCertificateException>(() => Import(stranger.Pem, Make.KeyText(stranger))).ErrorId);
         EtcdCertificateAuthority whole = Import(source.Pem, null);
         Assert.Equal((true, EtcdChange.Updated), (whole.HasKey, whole.Status));
     }
@@ -234,7 +234,7 @@ public sealed class AuthorityTests : IDisposable
         using PemWithKey leaf = Make.Leaf(source, Make.Profile(KubeadmCertificates.PeerName));
 
         Assert.Equal("CertificateKeyMismatch", ImportError(source.Pem, Make.KeyText(other), Make.Now));
-        Assert.Equal("CertificateNotCA", ImportError(leaf.Pem, Make.KeyText(leaf), Make.Now));
+        Assert.Equal("CertificateNotCa", ImportError(leaf.Pem, Make.KeyText(leaf), Make.Now));
         Assert.Equal("CertificateExpired", ImportError(source.Pem, null, Make.Now.AddYears(11)));
         Assert.Equal("CertificateNotYetValid", ImportError(source.Pem, null, Make.Now.AddYears(-1)));
         Assert.Equal("CertificateUnreadable", ImportError("", null, Make.Now));

@@ -76,7 +76,7 @@ public sealed class CertificateRequestTests : IDisposable
         Dictionary<string, string> before = Contents();
 
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure());
-        Assert.Equal(("CertificateRequestsWrong", (object)Infra0), (error.ErrorId, error.Subject));
+        Assert.Equal(("CertificateRequestsInvalid", (object)Infra0), (error.ErrorId, error.Subject));
         Assert.Equal(
             [
                 "etcd/server.csr: the key is missing", "etcd/peer.csr: the request was created with a different key",
@@ -85,7 +85,7 @@ public sealed class CertificateRequestTests : IDisposable
             error.Message.Split("\n  ").Skip(1));
         Assert.Equal(before, Contents());
 
-        IReadOnlyList<EtcdCertificateRequest> made = await Ensure(CertificateReplacement.Wrong);
+        IReadOnlyList<EtcdCertificateRequest> made = await Ensure(CertificateReplacement.Invalid);
         Assert.Equal([EtcdChange.Updated, EtcdChange.Updated, EtcdChange.Updated, EtcdChange.Unchanged], made.Select(r => r.Status));
         Assert.All(await Ensure(), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
     }
@@ -170,22 +170,22 @@ public sealed class CertificateRequestTests : IDisposable
         await StageForeignAuthority();
         Dictionary<string, string> before = Contents();
         string bare = await Sign(requests[0], copyExtensions: false);
-        string right = await Sign(requests[1]);
+        string valid = await Sign(requests[1]);
         File.WriteAllText(_temporary["der.crt"], "binary");
 
-        Assert.Equal("CertificateFileEmpty", Refused(_temporary["der.crt"]).ErrorId);
+        Assert.Equal("CertificateFileInvalid", Refused(_temporary["der.crt"]).ErrorId);
         Assert.Equal("CertificateFileUnreadable", Refused(_temporary["absent.crt"]).ErrorId);
-        Assert.Equal("CertificateNotRequested", Refused(_staging.CaCertificatePath).ErrorId);
+        Assert.Equal("CertificateRequestNotFound", Refused(_staging.CaCertificatePath).ErrorId);
         EtcdCertificateException error = Refused(bare);
-        Assert.Equal(("CertificateRefused", (object)bare), (error.ErrorId, error.Subject));
+        Assert.Equal(("CertificateRejected", (object)bare), (error.ErrorId, error.Subject));
         Assert.Contains("the certificate etcd/server of infra0: SAN missing: DNS infra0, DNS localhost, IP 10.0.0.6, IP 127.0.0.1, IP ::1", error.Message, StringComparison.Ordinal);
         Assert.Contains(requests[0].Path, error.RecommendedAction, StringComparison.Ordinal);
 
-        Assert.Contains("expired on", Refused(right, Now.AddDays(60)).Message, StringComparison.Ordinal);
+        Assert.Contains("expired on", Refused(valid, Now.AddDays(60)).Message, StringComparison.Ordinal);
         await StageForeignAuthority();
-        Assert.Contains("signed by another CA", Refused(right).Message, StringComparison.Ordinal);
+        Assert.Contains("signed by another CA", Refused(valid).Message, StringComparison.Ordinal);
         await Ensure(CertificateReplacement.All);
-        Assert.Equal("CertificateNotRequested", Refused(right).ErrorId);
+        Assert.Equal("CertificateRequestNotFound", Refused(valid).ErrorId);
         Assert.Equal(before.Keys, Contents().Keys);
     }
 
@@ -200,7 +200,7 @@ public sealed class CertificateRequestTests : IDisposable
         new SignedCertificates(_staging, _topology, first, Now).Import([Infra0], force: false);
         string second = await Sign(requests[0]);
 
-        Assert.Equal("CertificateExists", Refused(second).ErrorId);
+        Assert.Equal("CertificateAlreadyExists", Refused(second).ErrorId);
         Assert.Equal(EtcdChange.Updated, Assert.Single(new SignedCertificates(_staging, _topology, second, Now).Import([Infra0], force: true)).Status);
         File.WriteAllText(_staging.CertificatePath(Infra0, KubeadmCertificates.ServerName), "garbage");
         Assert.Equal(EtcdChange.Updated, Assert.Single(new SignedCertificates(_staging, _topology, first, Now).Import([Infra0], force: false)).Status);
@@ -217,7 +217,7 @@ public sealed class CertificateRequestTests : IDisposable
         File.Delete(requests[0].KeyPath);
 
         Assert.Contains("etcd/server.crt: the key is missing", (await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure())).Message, StringComparison.Ordinal);
-        await Ensure(CertificateReplacement.Wrong);
+        await Ensure(CertificateReplacement.Invalid);
         Assert.Equal(KubeadmCertificates.LeafNames, _staging.MissingCertificates(Infra0));
     }
 
@@ -225,7 +225,7 @@ public sealed class CertificateRequestTests : IDisposable
     public async Task Without_the_CAs_certificate_nothing_is_imported()
     {
         await Ensure();
-        Assert.Equal("CertificateAuthorityMissing", Refused(_temporary["any.crt"]).ErrorId);
+        Assert.Equal("CaNotFound", Refused(_temporary["any.crt"]).ErrorId);
     }
 
     [Fact]

@@ -122,7 +122,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         using RSA rsa = RSA.Create(2048);
         File.WriteAllText(ServerKey, rsa.ExportRSAPrivateKeyPem());
         Assert.Equal(["etcd/server.key: the key has no certificate, and the key algorithm is RSA-2048, but the topology specifies ECDSA-P256"], await Findings());
-        Assert.Equal(EtcdChange.Updated, (await Ensure(CertificateReplacement.Wrong)).Status);
+        Assert.Equal(EtcdChange.Updated, (await Ensure(CertificateReplacement.Invalid)).Status);
     }
 
     // Case 4: kubeadm does not compare SANs.
@@ -133,7 +133,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         EtcdTopology changed = _topology with { ServerCertSans = ["infra0.example.com"], PeerCertSans = ["10.9.9.9"] };
 
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => _staging.Certificates(changed, Infra0, Make.Now).EnsureAsync(CertificateReplacement.None, default));
-        Assert.Equal("CertificateSetWrong", error.ErrorId);
+        Assert.Equal("CertificateSetInvalid", error.ErrorId);
         Assert.Equal(Infra0, error.Subject);
         Assert.Contains("etcd/server.crt: SAN missing: DNS infra0.example.com", error.Message, StringComparison.Ordinal);
         Assert.Contains("etcd/peer.crt: SAN missing: IP 10.9.9.9", error.Message, StringComparison.Ordinal);
@@ -155,7 +155,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         File.Delete(_staging.CaKeyPath);
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure());
 
-        Assert.Equal("CertificateAuthorityKeyMissing", error.ErrorId);
+        Assert.Equal("CaKeyMissing", error.ErrorId);
         Assert.Contains("infra0: etcd/server, etcd/peer, etcd/healthcheck-client, apiserver-etcd-client", error.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_temporary["staging/infra0"]));
     }
@@ -165,7 +165,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     public async Task Without_a_CA_nothing_is_made()
     {
         _staging.Remove();
-        Assert.Equal("CertificateAuthorityMissing", (await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure())).ErrorId);
+        Assert.Equal("CaNotFound", (await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure())).ErrorId);
     }
 
     // Case 8.
@@ -182,7 +182,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         Assert.Equal("etcd/ca.crt: the certificate differs from the staging folder's CA", findings[0]);
         Assert.Equal("etcd/server.crt: signed by another CA with the same name, 'CN=etcd-ca'", findings[1]);
         Assert.Equal(5, findings.Count);
-        Assert.Equal(EtcdChange.Updated, (await Ensure(CertificateReplacement.Wrong)).Status);
+        Assert.Equal(EtcdChange.Updated, (await Ensure(CertificateReplacement.Invalid)).Status);
         Assert.Equal(EtcdChange.Unchanged, (await Ensure()).Status);
     }
 
@@ -234,7 +234,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         await Ensure();
         Dictionary<string, string> before = Contents();
         EtcdTopology changed = _topology with { ServerCertSans = ["infra0.example.com"] };
-        EtcdCertificateSet set = await _staging.Certificates(changed, Infra0, Make.Now).EnsureAsync(CertificateReplacement.Wrong, default);
+        EtcdCertificateSet set = await _staging.Certificates(changed, Infra0, Make.Now).EnsureAsync(CertificateReplacement.Invalid, default);
 
         Assert.Equal(EtcdChange.Updated, set.Status);
         Assert.Equal([EtcdChange.Updated, EtcdChange.Unchanged, EtcdChange.Unchanged, EtcdChange.Unchanged], set.Certificates.Select(c => c.Status));
@@ -277,7 +277,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     private async Task<IReadOnlyList<string>> Findings(DateTimeOffset? now = null)
     {
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure(CertificateReplacement.None, now));
-        Assert.Equal("CertificateSetWrong", error.ErrorId);
+        Assert.Equal("CertificateSetInvalid", error.ErrorId);
         return [.. error.Message.Split("\n  ").Skip(1)];
     }
 

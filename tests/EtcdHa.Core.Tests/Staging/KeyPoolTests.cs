@@ -15,7 +15,7 @@ public sealed class KeyPoolTests
         }
 
         Assert.Equal(20, keys.Select(key => Convert.ToHexString(key.ExportPem())).Distinct().Count());
-        KeyMaking.DisposeAll(keys);
+        KeyGeneration.DisposeAll(keys);
     }
 
     [Fact]

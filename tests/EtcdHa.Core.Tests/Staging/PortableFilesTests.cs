@@ -61,7 +61,7 @@ public sealed class PortableFilesTests : IDisposable
         };
 
         string key = new StagingFolder(_folder.Path).KeyPath(new EtcdMember(name, "10.0.0.6"), "etcd/peer");
-        BackupFiles.Describe(_folder.Path, backup, null, new Dictionary<string, string> { [name] = "manifest" });
+        BackupFiles.WriteMetadata(_folder.Path, backup, null, new Dictionary<string, string> { [name] = "manifest" });
 
         Assert.Equal(_folder[$"{expected}/pki/etcd/peer.key"], key);
         Assert.Equal([_folder[$"manifests/{expected}.yaml"]], Directory.GetFiles(_folder["manifests"]));

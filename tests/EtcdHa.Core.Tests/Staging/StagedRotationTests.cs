@@ -26,34 +26,34 @@ public sealed class StagedRotationTests : IDisposable
         await BuildAsync();
         string oldPem = File.ReadAllText(_staging.CaCertificatePath);
         string oldKey = File.ReadAllText(_staging.CaKeyPath);
-        Assert.Null(_rotation.Begun);
+        Assert.Null(_rotation.CurrentPhase);
 
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
-        Assert.Equal(EtcdAuthorityPass.Trust, _rotation.Begun);
+        Assert.Equal(EtcdCaRotationPhase.TrustBoth, _rotation.CurrentPhase);
         Assert.Equal(oldPem, File.ReadAllText(_staging.CaCertificatePath));
         string newPem = _rotation.TargetPem;
 
-        foreach ((EtcdAuthorityPass pass, string trusted) in new[]
+        foreach ((EtcdCaRotationPhase pass, string trusted) in new[]
         {
-            (EtcdAuthorityPass.Trust, oldPem + newPem), (EtcdAuthorityPass.Leaves, newPem + oldPem), (EtcdAuthorityPass.Drop, newPem),
+            (EtcdCaRotationPhase.TrustBoth, oldPem + newPem), (EtcdCaRotationPhase.Reissue, newPem + oldPem), (EtcdCaRotationPhase.RemoveOldCa, newPem),
         })
         {
             _rotation.Enter(pass, _topology);
-            Assert.Equal(pass, _rotation.Begun);
+            Assert.Equal(pass, _rotation.CurrentPhase);
             Assert.Equal(trusted, File.ReadAllText(_staging.CaCertificatePath));
             Assert.All(_topology.Members, m => Assert.Equal(trusted, File.ReadAllText(_staging.CertificatePath(m, KubeadmCertificates.CaName))));
-            Assert.Equal(pass == EtcdAuthorityPass.Trust, File.ReadAllText(_staging.CaKeyPath) == oldKey);
+            Assert.Equal(pass == EtcdCaRotationPhase.TrustBoth, File.ReadAllText(_staging.CaKeyPath) == oldKey);
 
             // Whoever looks at the folder meanwhile finds a CA with its key, and members' certificates that one of those trusted signed.
             Assert.True(_staging.Ca.Read(Make.Now).HasKey);
-            if (pass != EtcdAuthorityPass.Drop)
+            if (pass != EtcdCaRotationPhase.RemoveOldCa)
             {
                 Assert.All(_topology.Members, m => Assert.Empty(_staging.Certificates(_topology, m, Make.Now).Missing()));
             }
         }
 
-        _rotation.Forget();
-        Assert.Null(_rotation.Begun);
+        _rotation.DeleteFiles();
+        Assert.Null(_rotation.CurrentPhase);
         Assert.Equal(["pki/etcd/ca.crt", "pki/etcd/ca.key"], Files().Where(f => f.StartsWith("pki/", StringComparison.Ordinal)));
         Assert.DoesNotContain(Files(), file => File.ReadAllText(_temporary["staging/" + file]) == oldKey);
     }
@@ -66,19 +66,19 @@ public sealed class StagedRotationTests : IDisposable
         string oldKey = File.ReadAllText(_staging.CaKeyPath);
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         var back = new StagedRotation(_staging, isRollback: true);
-        foreach ((EtcdAuthorityPass forward, EtcdAuthorityPass begun) in new[]
+        foreach ((EtcdCaRotationPhase forward, EtcdCaRotationPhase begun) in new[]
         {
-            (EtcdAuthorityPass.Trust, EtcdAuthorityPass.Leaves), (EtcdAuthorityPass.Leaves, EtcdAuthorityPass.Trust), (EtcdAuthorityPass.Drop, EtcdAuthorityPass.Trust),
+            (EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue), (EtcdCaRotationPhase.Reissue, EtcdCaRotationPhase.TrustBoth), (EtcdCaRotationPhase.RemoveOldCa, EtcdCaRotationPhase.TrustBoth),
         })
         {
             _rotation.Enter(forward, _topology);
-            Assert.Equal(begun, back.Begun);
+            Assert.Equal(begun, back.CurrentPhase);
         }
 
-        back.Enter(EtcdAuthorityPass.Drop, _topology);
-        Assert.Equal((EtcdAuthorityPass.Drop, EtcdAuthorityPass.Trust), (back.Begun, _rotation.Begun));
-        back.Forget();
-        Assert.Null(_rotation.Begun);
+        back.Enter(EtcdCaRotationPhase.RemoveOldCa, _topology);
+        Assert.Equal((EtcdCaRotationPhase.RemoveOldCa, EtcdCaRotationPhase.TrustBoth), (back.CurrentPhase, _rotation.CurrentPhase));
+        back.DeleteFiles();
+        Assert.Null(_rotation.CurrentPhase);
         Assert.Equal((oldPem, oldKey), (File.ReadAllText(_staging.CaCertificatePath), File.ReadAllText(_staging.CaKeyPath)));
     }
 
@@ -117,14 +117,14 @@ public sealed class StagedRotationTests : IDisposable
     {
         await BuildAsync();
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
-        _rotation.Enter(EtcdAuthorityPass.Trust, _topology);
+        _rotation.Enter(EtcdCaRotationPhase.TrustBoth, _topology);
         string key = File.ReadAllText(_staging.CaPath("etcd/new-ca", ".key"));
         _staging.RemoveKeys(keepCaKey: false);
-        Assert.Equal("CertificateAuthorityKeyMissing", Assert.Throws<EtcdCertificateException>(() => _rotation.RequireKey(_topology)).ErrorId);
+        Assert.Equal("CaKeyMissing", Assert.Throws<EtcdCertificateException>(() => _rotation.RequireKey(_topology)).ErrorId);
 
         File.WriteAllText(_staging.CaKeyPath, key);
         _rotation.RequireKey(_topology);
-        _rotation.Enter(EtcdAuthorityPass.Leaves, _topology);
+        _rotation.Enter(EtcdCaRotationPhase.Reissue, _topology);
         Assert.Equal(key, File.ReadAllText(_staging.CaKeyPath));
     }
 
@@ -137,15 +137,15 @@ public sealed class StagedRotationTests : IDisposable
     {
         await BuildAsync();
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
-        _rotation.Enter(EtcdAuthorityPass.Drop, _topology);
-        Assert.False(_rotation.HasEnded);
+        _rotation.Enter(EtcdCaRotationPhase.RemoveOldCa, _topology);
+        Assert.False(_rotation.IsCleanupPending);
         string own = File.ReadAllText(_staging.CaKeyPath);
         Array.ForEach(deleted, file => File.Delete(_temporary["staging/pki/etcd/" + file]));
 
-        Assert.True(_rotation.HasEnded);
-        Assert.Throws<EtcdCertificateException>(() => _rotation.Enter(EtcdAuthorityPass.Drop, _topology));
-        _rotation.Forget();
-        Assert.False(_rotation.HasEnded);
+        Assert.True(_rotation.IsCleanupPending);
+        Assert.Throws<EtcdCertificateException>(() => _rotation.Enter(EtcdCaRotationPhase.RemoveOldCa, _topology));
+        _rotation.DeleteFiles();
+        Assert.False(_rotation.IsCleanupPending);
         Assert.Equal(own, File.ReadAllText(_staging.CaKeyPath));
     }
 
@@ -155,25 +155,25 @@ public sealed class StagedRotationTests : IDisposable
         await BuildAsync();
         File.Delete(_staging.CaKeyPath);
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
-        _rotation.Enter(EtcdAuthorityPass.Trust, _topology);
+        _rotation.Enter(EtcdCaRotationPhase.TrustBoth, _topology);
         Assert.False(File.Exists(_staging.CaKeyPath));
-        _rotation.Enter(EtcdAuthorityPass.Leaves, _topology);
+        _rotation.Enter(EtcdCaRotationPhase.Reissue, _topology);
         Assert.True(_staging.Ca.Read(Make.Now).HasKey);
     }
 
     [Theory]
-    [InlineData(EtcdAuthorityPass.Leaves, false)]
-    [InlineData(EtcdAuthorityPass.Drop, true)]
-    public async Task The_way_back_knows_until_its_end_whether_the_old_CA_was_dropped(EtcdAuthorityPass reached, bool wasDropped)
+    [InlineData(EtcdCaRotationPhase.Reissue, false)]
+    [InlineData(EtcdCaRotationPhase.RemoveOldCa, true)]
+    public async Task The_way_back_knows_until_its_end_whether_the_old_CA_was_dropped(EtcdCaRotationPhase reached, bool wasDropped)
     {
         await BuildAsync();
         await _rotation.BeginAsync(_topology, Make.Now, TestContext.Current.CancellationToken);
         _rotation.Enter(reached, _topology);
 
         var back = new StagedRotation(_staging, isRollback: true);
-        back.Enter(EtcdAuthorityPass.Trust, _topology);
+        back.Enter(EtcdCaRotationPhase.TrustBoth, _topology);
         Assert.Equal(wasDropped, back.WasOldDropped);
-        back.Forget();
+        back.DeleteFiles();
         Assert.False(back.WasOldDropped);
     }
 

@@ -48,9 +48,9 @@ public sealed class StagedTopologyTests
         if (result is null)
         {
             EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => StagedTopology.Resolve(With(given), staging));
-            string asked = given switch { "new" => "a new token", "made:abc" => "abc", _ => given };
-            Assert.Equal("StagingTokenDiffers", error.ErrorId);
-            Assert.Equal($"The staging folder {staging} uses the initial-cluster-token {staged}, but the topology specifies {asked}.", error.Message);
+            string requested = given switch { "new" => "a new token", "made:abc" => "abc", _ => given };
+            Assert.Equal("StagingTokenMismatch", error.ErrorId);
+            Assert.Equal($"The staging folder {staging} uses the initial-cluster-token {staged}, but the topology specifies {requested}.", error.Message);
             return;
         }
 

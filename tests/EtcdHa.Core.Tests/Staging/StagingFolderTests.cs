@@ -30,8 +30,8 @@ public sealed class StagingFolderTests : IDisposable
             File.WriteAllText(Path.Combine(_staging.Path, name), "");
         }
 
-        Assert.Equal("StagingFolderOfHost", Assert.Throws<EtcdStagingException>(() => _staging.RemoveKeys(keepCaKey: false)).ErrorId);
-        Assert.Equal("StagingFolderOfHost", Assert.Throws<EtcdStagingException>(_staging.Remove).ErrorId);
+        Assert.Equal("StagingPathIsKubernetesDirectory", Assert.Throws<EtcdStagingException>(() => _staging.RemoveKeys(keepCaKey: false)).ErrorId);
+        Assert.Equal("StagingPathIsKubernetesDirectory", Assert.Throws<EtcdStagingException>(_staging.Remove).ErrorId);
         Assert.All(files, name => Assert.True(File.Exists(Path.Combine(_staging.Path, name))));
     }
 
@@ -222,13 +222,13 @@ public sealed class StagingFolderTests : IDisposable
         Directory.CreateDirectory(_staging.Path);
         File.SetUnixFileMode(_staging.Path, (UnixFileMode)Convert.ToInt32("777", 8));
 #pragma warning restore CA1416
-        AssertStaging("StagingFolderOpen", () => _staging.WriteKubeadmConfig(Infra0, "x"));
+        AssertStaging("StagingFolderWorldWritable", () => _staging.WriteKubeadmConfig(Infra0, "x"));
     }
 
     [Integration]
     [Theory]
-    [InlineData("65534:0", "755", "StagingFolderOfOther")]
-    [InlineData("0:65534", "775", "StagingFolderOfGroup")]
+    [InlineData("65534:0", "755", "StagingFolderOwnerMismatch")]
+    [InlineData("0:65534", "775", "StagingFolderGroupWritable")]
     [InlineData("0:65534", "755", null)]
     [InlineData("0:0", "775", null)]
     public void A_folder_of_another_user_or_that_another_group_may_write_to_is_refused(string owner, string mode, string? errorId)

@@ -69,7 +69,7 @@ public sealed class TopologyStoreTests : IDisposable
 
         EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => TopologyStore.Export(Samples.Page(), File1, withSchema: true, replace: false));
 
-        Assert.Equal("TopologyFileExists", error.ErrorId);
+        Assert.Equal("FileAlreadyExists", error.ErrorId);
         Assert.Equal("mine", File.ReadAllText(File1));
         Assert.Equal(["cluster.yaml"], Entries());
 
@@ -122,9 +122,9 @@ public sealed class TopologyStoreTests : IDisposable
     {
         EtcdTopology page = Samples.Page() with { KubernetesVersion = "v1.33.13", ImageTag = "3.5.16-0" };
         TopologyStore.Export(page with { Ssh = new EtcdSshSettings { IdentityFile = ["keys/id"] } }, File1, withSchema: false, replace: false);
-        EtcdTopology wanted = TopologyStore.Load(File1) with { ImageTag = "3.5.30-0", ExtraArgs = [new("snapshot-count", "9")] };
+        EtcdTopology desired = TopologyStore.Load(File1) with { ImageTag = "3.5.30-0", ExtraArgs = [new("snapshot-count", "9")] };
 
-        TopologyStore.Update(File1, file => file.WithVersionOf(wanted));
+        TopologyStore.Update(File1, file => file.WithVersionOf(desired));
         EtcdTopology now = TopologyStore.Load(File1);
         Assert.Equal(("3.5.30-0", "9"), (now.ImageTag, Assert.Single(now.ExtraArgs).Value));
         Assert.DoesNotContain(_folder.Path, File.ReadAllText(File1), StringComparison.Ordinal);

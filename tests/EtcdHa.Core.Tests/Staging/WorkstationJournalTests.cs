@@ -59,7 +59,7 @@ public sealed class WorkstationJournalTests
         using WorkstationJournal second = WorkstationJournal.Open(staging);
         second.Add(Line("noted", "one"));
 
-        Assert.True(WorkstationJournal.WasNoted(staging, "one"));
+        Assert.True(WorkstationJournal.WasInterruptionReported(staging, "one"));
         Assert.Equal(FileShare.ReadWrite | FileShare.Delete, StagingFiles.Shared);
     }
 

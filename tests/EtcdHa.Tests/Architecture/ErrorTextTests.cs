@@ -31,8 +31,8 @@ public partial class ErrorTextTests
     [Fact]
     public void No_text_asks_for_an_argument_that_is_not_given() => Assert.All(ThrownErrors().Where(e => e.Arguments is not null), error =>
     {
-        int wanted = Math.Max(Wanted(Texts[error.Id]), Wanted(Texts[error.Id + ".Action"]));
-        Assert.True(wanted <= error.Arguments, $"{error.File}: '{error.Id}' wants {wanted} arguments, gets {error.Arguments}");
+        int desired = Math.Max(Wanted(Texts[error.Id]), Wanted(Texts[error.Id + ".Action"]));
+        Assert.True(desired <= error.Arguments, $"{error.File}: '{error.Id}' wants {desired} arguments, gets {error.Arguments}");
     });
 
     [Fact]

@@ -238,7 +238,7 @@ public sealed class AsyncCmdletTests : IDisposable
         {
             for (int i = 0; i < 3; i++)
             {
-                using System.Security.SecureString? secret = await pipeline.AskSecretAsync("Passphrase of /key");
+                using System.Security.SecureString? secret = await pipeline.PromptForSecretAsync("Passphrase of /key");
                 lengths.Add(secret?.Length);
             }
         }).RequireNoErrors();

@@ -17,7 +17,7 @@ public sealed class HostFanOutTests : IDisposable
         {
             if (host == "b1")
             {
-                throw new EtcdCertificateException(EtcdError.EtcdTrustInvalid);
+                throw new EtcdCertificateException(EtcdError.EtcdCaCertificateInvalid);
             }
 
             output.Write(host);

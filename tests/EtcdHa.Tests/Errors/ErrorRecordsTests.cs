@@ -20,10 +20,10 @@ public class ErrorRecordsTests
         { new EtcdSudoException(AnyId, "x"), ErrorCategory.PermissionDenied },
         { new EtcdHostException(AnyId, "x"), ErrorCategory.InvalidResult },
         { new EtcdTimeoutException(AnyId, "x"), ErrorCategory.OperationTimeout },
-        { new EtcdLockException(EtcdError.HostStepRuns, "h"), ErrorCategory.ResourceBusy },
+        { new EtcdLockException(EtcdError.HostStepStillRunning, "h"), ErrorCategory.ResourceBusy },
         { new EtcdClusterException(AnyId, "x"), ErrorCategory.InvalidResult },
-        { new EtcdPlanException(EtcdError.EtcdPlanDrifted, "x"), ErrorCategory.InvalidOperation },
-        { new EtcdPlanException(EtcdError.EtcdPlanFileInvalid, "x", "y"), ErrorCategory.InvalidData },
+        { new EtcdPlanException(EtcdError.PlanOutdated, "x"), ErrorCategory.InvalidOperation },
+        { new EtcdPlanException(EtcdError.PlanFileInvalid, "x", "y"), ErrorCategory.InvalidData },
     };
 
     [Theory]

@@ -101,7 +101,7 @@ public sealed class ApprovedViewTests
             {
                 Outcome = EtcdRunOutcome.Partial,
                 Details = [.. Operation.Details.Take(2)],
-                Errors = [new("QuorumNotKept", "infra2 did not become healthy within 120 s after its restart.", "Run Get-EtcdMember to find the cause, and then run the command again.")],
+                Errors = [new("QuorumAtRisk", "infra2 did not become healthy within 120 s after its restart.", "Run Get-EtcdMember to find the cause, and then run the command again.")],
                 Quorum = AtRisk.Quorum,
             },
         ],
@@ -115,10 +115,10 @@ public sealed class ApprovedViewTests
         ],
         ["recovery-options.broken"] =
         [
-            new EtcdRecoveryOption { Number = 1, Topology = Topology, Way = EtcdRecoveryWay.Start, Description = "Start the host of infra1, or fix the network.", Source = "infra1, infra0", Has = "infra1: the host does not answer (context deadline exceeded (connecting to 10.0.0.7:2379)); infra0: the data of this member" },
-            new EtcdRecoveryOption { Number = 2, Topology = Topology, Way = EtcdRecoveryWay.RestoreFromMember, Description = "Restore the cluster from the data of infra0.", Source = "infra0", Has = "the data of this member", Revision = 48213, WrittenAt = Now, Loses = "writes that had not reached this member (after revision 48213)", Command = "$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName 'production'" },
-            new EtcdRecoveryOption { Number = 3, Topology = Topology, Way = EtcdRecoveryWay.RestoreFromSnapshot, Description = "Restore the cluster from the snapshot production-20261218T120000Z.db.", Source = Snapshot, Has = "Verified, keys: 1520", Revision = 48100, WrittenAt = Now.AddHours(-5), Loses = "writes made since the snapshot (after revision 48100, up to at least 48213)", Command = $"$topology | Restore-EtcdCluster -SnapshotPath '{Snapshot}' -ClusterName 'production'" },
-            new EtcdRecoveryOption { Topology = Topology, Way = EtcdRecoveryWay.None, Source = "infra2", Has = "no data" },
+            new EtcdRecoveryOption { Number = 1, Topology = Topology, Method = EtcdRecoveryMethod.Start, Description = "Start the host of infra1, or fix the network.", Source = "infra1, infra0", AvailableData = "infra1: the host does not answer (context deadline exceeded (connecting to 10.0.0.7:2379)); infra0: the data of this member" },
+            new EtcdRecoveryOption { Number = 2, Topology = Topology, Method = EtcdRecoveryMethod.RestoreFromMember, Description = "Restore the cluster from the data of infra0.", Source = "infra0", AvailableData = "the data of this member", Revision = 48213, WrittenAt = Now, DataLoss = "writes that had not reached this member (after revision 48213)", Command = "$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName 'production'" },
+            new EtcdRecoveryOption { Number = 3, Topology = Topology, Method = EtcdRecoveryMethod.RestoreFromSnapshot, Description = "Restore the cluster from the snapshot production-20261218T120000Z.db.", Source = Snapshot, AvailableData = "Verified, keys: 1520", Revision = 48100, WrittenAt = Now.AddHours(-5), DataLoss = "writes made since the snapshot (after revision 48100, up to at least 48213)", Command = $"$topology | Restore-EtcdCluster -SnapshotPath '{Snapshot}' -ClusterName 'production'" },
+            new EtcdRecoveryOption { Topology = Topology, Method = EtcdRecoveryMethod.None, Source = "infra2", AvailableData = "no data" },
         ],
         ["run"] =
         [
@@ -201,14 +201,14 @@ public sealed class ApprovedViewTests
         Quorum = new EtcdQuorum
         {
             Topology = Topology,
-            IsListKnown = true,
+            IsMemberListKnown = true,
             Members =
             [
                 .. Members.Select((m, i) => new EtcdQuorumMember
                 {
                     Name = m.Name,
                     Member = m,
-                    Service = i < healthy ? EtcdMemberService.Serving : EtcdMemberService.NotServing,
+                    ServingState = i < healthy ? EtcdServingState.Serving : EtcdServingState.NotServing,
                     IsLeader = i == 0 && healthy > 0,
                     Health = i < healthy || i == 0 ? Health[0] with { Endpoint = Health[i].Endpoint, Member = m, IsLeader = i == 0 && healthy > 0 } : Health[2],
                 }),
@@ -224,7 +224,7 @@ public sealed class ApprovedViewTests
     private static EtcdHostCheck Check(EtcdMember member, EtcdHostCheckKind kind, EtcdCheckSeverity severity, string finding, string remedy)
         => new() { Topology = Topology, Member = member, HostName = $"ubuntu@{member.Address}", Check = kind, Severity = severity, Finding = finding, Remedy = remedy };
 
-    private static EtcdFoundCertificate Certificate(int? days, EtcdCertificateSource source, string path, params EtcdCertificateFinding[] findings) => new()
+    private static EtcdCertificateStatus Certificate(int? days, EtcdCertificateSource source, string path, params EtcdCertificateFinding[] findings) => new()
     {
         Topology = Topology,
         Member = Members[2],

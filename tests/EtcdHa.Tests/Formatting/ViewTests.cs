@@ -272,7 +272,7 @@ public sealed class ViewTests : IDisposable
         {
             Topology = Topology,
             StagingPath = "/s",
-            CertificateOf = Member,
+            SourceMember = Member,
             HostName = "ubuntu@10.0.0.10",
             CaFile = "/c",
             CertFile = "/etc/kubernetes/pki/apiserver-etcd-client.crt",

@@ -10,26 +10,26 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public async Task Where_nothing_happens_it_sees_nothing()
     {
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        await watch.UntilAsync(now => now.Writes > 20);
+        await observer.UntilAsync(now => now.Writes > 20);
 
-        WatchReport seen = watch.Seen();
+        WatchReport seen = observer.Seen();
         Assert.True(seen is { MinHealthy: 3, MinProcesses: 3, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
     }
 
     [LabFact]
     public async Task One_member_that_stops_is_seen_and_the_others_take_the_writes()
     {
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         using (Hosts[1].Plant($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done", $"mv /root/etcd.yaml {Manifest}"))
         {
-            await watch.UntilAsync(now => now is { MinHealthy: 2, MinProcesses: 2 });
+            await observer.UntilAsync(now => now is { MinHealthy: 2, MinProcesses: 2 });
         }
 
         RequireHealthy();
-        WatchReport seen = watch.Seen();
+        WatchReport seen = observer.Seen();
         Assert.True(seen is { MinHealthy: 2, MinProcesses: 2, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
         Assert.Contains(seen.Timeline, line => line.Contains("2 healthy; infra1: ", StringComparison.Ordinal));
     }
@@ -37,16 +37,16 @@ public sealed class ClusterWatchTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public async Task Without_a_quorum_writes_fail()
     {
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         using (Hosts[0].Plant("pkill -STOP -x etcd", "pkill -CONT -x etcd"))
         using (Hosts[1].Plant("pkill -STOP -x etcd", "pkill -CONT -x etcd"))
         {
-            await watch.UntilAsync(now => now is { MinHealthy: 0, FailedWrites: > 0 });
+            await observer.UntilAsync(now => now is { MinHealthy: 0, FailedWrites: > 0 });
         }
 
         RequireHealthy();
-        WatchReport seen = watch.Seen();
+        WatchReport seen = observer.Seen();
         Assert.True(seen is { MinHealthy: 0, MinProcesses: 3, FailedWrites: > 0 }, seen.ToString());
     }
 }

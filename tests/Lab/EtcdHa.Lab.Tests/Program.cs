@@ -20,11 +20,11 @@ internal static class Program
             return 64;
         }
 
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(members, staging).ConfigureAwait(false);
-        await watch.CalmAsync().ConfigureAwait(false);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(members, staging).ConfigureAwait(false);
+        await observer.CalmAsync().ConfigureAwait(false);
         using Process command = Process.Start(new ProcessStartInfo(file, arguments))!;
         await command.WaitForExitAsync().ConfigureAwait(false);
-        await Console.Error.WriteLineAsync(watch.Seen().ToString()).ConfigureAwait(false);
+        await Console.Error.WriteLineAsync(observer.Seen().ToString()).ConfigureAwait(false);
         return command.ExitCode;
     }
 }

@@ -120,7 +120,7 @@ public sealed class RealKubernetesTests
 
         controlPlane.Root(Stop);
         MemberData.LoseHost(member);
-        Assert.Equal("RestoredWithoutApiServers", folder.ErrorOf(Restore));
+        Assert.Equal("RestoreApiServerRestartFailed", folder.ErrorOf(Restore));
     }
 
     [LabFact]

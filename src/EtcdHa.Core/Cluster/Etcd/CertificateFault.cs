@@ -78,7 +78,7 @@ internal static class CertificateFault
         }
 
         // .NET does not check the validity period of the last certificate in a chain unless that certificate is self-signed.
-        if (OutOfTime(certificates, now.UtcDateTime) is { } outOfTime)
+        if (ValidityProblem(certificates, now.UtcDateTime) is { } outOfTime)
         {
             return outOfTime;
         }
@@ -98,7 +98,7 @@ internal static class CertificateFault
     private static bool IsTrusted(X509Certificate2 certificate, X509Certificate2Collection trust)
         => trust.Any(trusted => trusted.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
 
-    private static string? OutOfTime(X509Certificate2[] certificates, DateTime now)
+    private static string? ValidityProblem(X509Certificate2[] certificates, DateTime now)
     {
         for (int i = 0; i < certificates.Length; i++)
         {

@@ -15,16 +15,16 @@ internal sealed class EtcdClientCredentials : IDisposable
     /// <param name="caPem">The etcd CA in PEM format, or several during a CA rotation. Each is a trust anchor, as in etcd.</param>
     /// <param name="certificatePem">The client certificate in PEM format, optionally followed by intermediate CAs.</param>
     /// <param name="keyPem">The unencrypted private key in PEM format (PKCS#8, PKCS#1 or SEC 1). The caller may clear it later.</param>
-    /// <exception cref="EtcdCertificateException"><c>EtcdTrustInvalid</c>, <c>EtcdClientCertificateInvalid</c>,
-    /// <c>EtcdClientKeyInvalid</c>: the PEM text is invalid. <c>EtcdClientKeyNotLoaded</c>: the operating system failed.</exception>
+    /// <exception cref="EtcdCertificateException"><c>EtcdCaCertificateInvalid</c>, <c>EtcdClientCertificateInvalid</c>,
+    /// <c>EtcdClientKeyInvalid</c>: the PEM text is invalid. <c>ClientKeyLoadFailed</c>: the operating system failed.</exception>
     public EtcdClientCredentials(string caPem, string certificatePem, ReadOnlySpan<char> keyPem)
     {
-        Trust = ReadAll(caPem, EtcdError.EtcdTrustInvalid);
+        Trust = ReadAll(caPem, EtcdError.EtcdCaCertificateInvalid);
         try
         {
             if (!Trust.Any(ca => ca.Extensions.OfType<X509BasicConstraintsExtension>().Any(basic => basic.CertificateAuthority)))
             {
-                throw new EtcdCertificateException(EtcdError.EtcdTrustInvalid);
+                throw new EtcdCertificateException(EtcdError.EtcdCaCertificateInvalid);
             }
 
             _clientChain = ReadAll(certificatePem, EtcdError.EtcdClientCertificateInvalid);
@@ -95,7 +95,7 @@ internal sealed class EtcdClientCredentials : IDisposable
         using PrivateKey? key = error is NotSupportedException ? null : PrivateKey.TryRead(keyPem, out _);
         bool isValid = key is not null && key.PublicKeyInfo.AsSpan().SequenceEqual(certificate.PublicKey.ExportSubjectPublicKeyInfo());
         return isValid || error is NotSupportedException
-            ? new(error, EtcdError.EtcdClientKeyNotLoaded, $"{error.Message.Trim().TrimEnd('.')} (0x{error.HResult:X8})")
+            ? new(error, EtcdError.ClientKeyLoadFailed, $"{error.Message.Trim().TrimEnd('.')} (0x{error.HResult:X8})")
             : new(error, EtcdError.EtcdClientKeyInvalid);
     }
 

@@ -31,7 +31,7 @@ internal sealed partial class EtcdConnection : IDisposable
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
-            ConnectCallback = (_, _) => HandOut(),
+            ConnectCallback = (_, _) => TakeStream(),
         };
         _channel = GrpcChannel.ForAddress(endpoint.ClientUrl, new GrpcChannelOptions
         {
@@ -278,7 +278,7 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>Passes the TLS stream to the HTTP handler once. A lost connection is not reopened.</summary>
-    private ValueTask<Stream> HandOut() => Interlocked.Exchange(ref _handedOut, 1) == 0
+    private ValueTask<Stream> TakeStream() => Interlocked.Exchange(ref _handedOut, 1) == 0
         ? ValueTask.FromResult<Stream>(_stream)
         : ValueTask.FromException<Stream>(new IOException("connection lost"));
 }

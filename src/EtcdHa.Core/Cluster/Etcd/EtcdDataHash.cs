@@ -4,5 +4,5 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// A member's hash of its data (<c>etcdctl endpoint hashkv</c>). Two hashes are comparable only at the same revision and the same compact
 /// revision.
 /// </summary>
-/// <param name="Newest">The member's latest revision at the time of the request.</param>
-internal sealed record EtcdDataHash(uint Hash, long CompactRevision, long Newest);
+/// <param name="LatestRevision">The member's latest revision at the time of the request.</param>
+internal sealed record EtcdDataHash(uint Hash, long CompactRevision, long LatestRevision);

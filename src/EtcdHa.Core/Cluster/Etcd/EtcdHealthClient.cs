@@ -19,8 +19,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     private const string NotForLearners = "etcdserver: rpc not supported for learner";
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SnapshotSilence = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RefusalTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SnapshotIdleTimeout = TimeSpan.FromSeconds(30);
 
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdEndpoint endpoint,
@@ -78,7 +78,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, commandTimeout, EtcdError.EtcdLeaderNotMoved, "move leader",
+            endpoint, credentials, commandTimeout, EtcdError.LeaderTransferFailed, "move leader",
             async (connection, limit) => await connection.Maintenance.MoveLeaderAsync(
                 new MoveLeaderRequest { TargetID = ulong.Parse(targetId, NumberStyles.HexNumber, CultureInfo.InvariantCulture) },
                 cancellationToken: limit),
@@ -88,7 +88,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, commandTimeout, EtcdError.EtcdMembersNotChanged, change.ToString(),
+            endpoint, credentials, commandTimeout, EtcdError.MembershipChangeFailed, change.ToString(),
             async (connection, limit) =>
             {
                 await change.SendAsync(connection.Cluster, limit);
@@ -113,17 +113,17 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, Stream destination, Action<long, long>? progress = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, TimeSpan.FromDays(1), EtcdError.EtcdSnapshotFailed, "snapshot",
+            endpoint, credentials, TimeSpan.FromDays(1), EtcdError.SnapshotFailed, "snapshot",
             async (connection, limit) =>
             {
                 using var silence = CancellationTokenSource.CreateLinkedTokenSource(limit);
-                silence.CancelAfter(SnapshotSilence);
+                silence.CancelAfter(SnapshotIdleTimeout);
                 using AsyncServerStreamingCall<SnapshotResponse> snapshot = connection.Maintenance.Snapshot(
                     new SnapshotRequest(), cancellationToken: silence.Token);
                 long came = 0;
                 while (await snapshot.ResponseStream.MoveNext(silence.Token))
                 {
-                    silence.CancelAfter(SnapshotSilence);
+                    silence.CancelAfter(SnapshotIdleTimeout);
                     SnapshotResponse part = snapshot.ResponseStream.Current;
                     await destination.WriteAsync(part.Blob.Memory, limit);
                     came += part.Blob.Length;
@@ -136,7 +136,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     public Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
-        => CallAsync(endpoint, credentials, call.Time, call.ErrorId, call.What, call.QueryAsync, cancellationToken);
+        => CallAsync(endpoint, credentials, call.Timeout, call.ErrorId, call.Name, call.QueryAsync, cancellationToken);
 
     private static async Task<IReadOnlyList<EtcdClusterMember>> ListAsync(EtcdConnection connection, CancellationToken cancellation)
     {
@@ -283,7 +283,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     private static async Task<string?> RefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(limit);
-        patience.CancelAfter(RefusalPatience);
+        patience.CancelAfter(RefusalTimeout);
         return await EtcdConnection.FindRefusalAsync(endpoint, credentials, patience.Token);
     }
 

@@ -9,19 +9,19 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <summary>A gRPC request to one member. The same request works over a direct connection and through SSH.</summary>
 /// <param name="ErrorId">The error ID of the <see cref="EtcdClusterException"/> on failure. Its arguments are the endpoint and the
 /// reason.</param>
-/// <param name="What">A name of one or two words for the request, shown in the timeout message.</param>
+/// <param name="Name">A name of one or two words for the request, shown in the timeout message.</param>
 internal sealed record EtcdCall<T>(
-    EtcdError ErrorId, string What, TimeSpan Time, Func<EtcdConnection, CancellationToken, Task<T>> QueryAsync);
+    EtcdError ErrorId, string Name, TimeSpan Timeout, Func<EtcdConnection, CancellationToken, Task<T>> QueryAsync);
 
 /// <summary>etcd's maintenance requests, such as defragmentation, compaction and alarms.</summary>
 internal static class EtcdMaintenance
 {
     // Defragmentation and compaction read or write the whole database, for which etcd recommends at most 8 GiB.
-    private static readonly TimeSpan WholeDatabase = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan FullDatabaseTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>Lists the active alarms, each with the ID of the affected member.</summary>
     public static EtcdCall<IReadOnlyList<(string MemberId, EtcdAlarmKind Alarm)>> Alarms { get; } = new(
-        EtcdError.EtcdAlarmsUnknown, "alarm list", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.AlarmListFailed, "alarm list", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             AlarmResponse answer = await connection.Maintenance.AlarmAsync(
                 new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Get }, cancellationToken: limit);
@@ -30,7 +30,7 @@ internal static class EtcdMaintenance
 
     /// <summary>Rewrites the member's database without its free pages. The member serves no requests during defragmentation.</summary>
     public static EtcdCall<bool> Defragment { get; } = new(
-        EtcdError.EtcdNotDefragmented, "defrag", WholeDatabase, async (connection, limit) =>
+        EtcdError.DefragmentationFailed, "defrag", FullDatabaseTimeout, async (connection, limit) =>
     {
         await connection.Maintenance.DefragmentAsync(new DefragmentRequest(), cancellationToken: limit);
         return true;
@@ -40,7 +40,7 @@ internal static class EtcdMaintenance
     /// Verifies that etcd accepts writes, without leaving a key. It grants a lease, which etcd refuses whenever it refuses writes.
     /// </summary>
     public static EtcdCall<bool> Write { get; } = new(
-        EtcdError.EtcdNotWritable, "write", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.ClusterNotWritable, "write", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             LeaseGrantResponse lease = await connection.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 5 }, cancellationToken: limit);
             await connection.Lease.LeaseRevokeAsync(new LeaseRevokeRequest { ID = lease.ID }, cancellationToken: limit);
@@ -49,7 +49,7 @@ internal static class EtcdMaintenance
 
     /// <summary>Counts keys by their first two path segments, such as <c>/registry/events</c>. The largest count comes first.</summary>
     public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
-        EtcdError.EtcdSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.DatabaseSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             // Kubernetes uses about 100 prefixes. A database with many more does not organize its keys by such prefixes.
             const int Most = 1000;
@@ -78,7 +78,7 @@ internal static class EtcdMaintenance
         });
 
     public static EtcdCall<bool> Disarm(string memberId, EtcdAlarmKind alarm) => new(
-        EtcdError.EtcdAlarmNotCleared, "alarm disarm", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.AlarmDisarmFailed, "alarm disarm", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             var request = new AlarmRequest
             {
@@ -95,7 +95,7 @@ internal static class EtcdMaintenance
     /// </summary>
     /// <param name="keep">The number of recent revisions to keep.</param>
     public static EtcdCall<long> Compact(long keep)
-        => new(EtcdError.EtcdNotCompacted, "compact", WholeDatabase, async (connection, limit) =>
+        => new(EtcdError.CompactionFailed, "compact", FullDatabaseTimeout, async (connection, limit) =>
     {
         StatusResponse status = await connection.Maintenance.StatusAsync(new StatusRequest(), cancellationToken: limit);
         long revision = Math.Max(0, status.Header.Revision - keep);

@@ -27,7 +27,7 @@ internal static class EtcdStatus
             return row;
         }
 
-        return Newer(row, status) with
+        return WithNewerFields(row, status) with
         {
             Version = RemoteText.Clean(status.Version),
             MemberId = status.Header is { } header ? EtcdIds.Hex(header.MemberId) : null,
@@ -47,7 +47,7 @@ internal static class EtcdStatus
     public static IEnumerable<EtcdEndpointHealth> Compare(IReadOnlyCollection<EtcdEndpointHealth> rows) => rows.Select(
         row => row with { ClusterRaftIndex = rows.Where(other => other.ClusterId == row.ClusterId).Max(other => other.RaftIndex) });
 
-    private static EtcdEndpointHealth Newer(EtcdEndpointHealth row, StatusResponse status)
+    private static EtcdEndpointHealth WithNewerFields(EtcdEndpointHealth row, StatusResponse status)
     {
         using var input = new CodedInputStream(status.ToByteArray());
         while (input.ReadTag() is var tag and not 0)

@@ -9,8 +9,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>The client credentials and the timeout for requests to members.</summary>
-/// <param name="Time">The timeout for a response, including the SSH login.</param>
-internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Time);
+/// <param name="Timeout">The timeout for a response, including the SSH login.</param>
+internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Timeout);
 
 /// <summary>Queries members directly from the workstation, through each member's SSH connection, or through one other host.</summary>
 /// <param name="through">The SSH connection pool, with one login per host, that tunnels to the client port; null to connect
@@ -21,10 +21,10 @@ internal sealed class HealthProbe(
     IEtcdHealthClient client, ISshConnector? through, SshTargetResolver targets, EtcdSshTarget? from = null, bool directFirst = false)
 {
     // A short timeout for the direct attempt leaves time for SSH when a firewall drops packets to the client port.
-    public static readonly TimeSpan DirectTime = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan DirectTimeout = TimeSpan.FromSeconds(3);
 
     // Hashing reads every key, and etcd recommends a database of at most 8 GiB.
-    private static readonly TimeSpan HashTime = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, bool> _closedToUs = new(StringComparer.Ordinal);
 
@@ -83,10 +83,10 @@ internal sealed class HealthProbe(
         => CallAsync(
             topology,
             member,
-            endpoint => client.ListMembersAsync(endpoint, access.Credentials, access.Time, cancellationToken),
+            endpoint => client.ListMembersAsync(endpoint, access.Credentials, access.Timeout, cancellationToken),
             cancellationToken);
 
-    /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task MoveLeaderAsync(
         EtcdTopology topology, EtcdMember leader, string targetId, EtcdAccess access, CancellationToken cancellationToken)
@@ -95,12 +95,12 @@ internal sealed class HealthProbe(
             leader,
             async endpoint =>
             {
-                await client.MoveLeaderAsync(endpoint, access.Credentials, targetId, access.Time, cancellationToken);
+                await client.MoveLeaderAsync(endpoint, access.Credentials, targetId, access.Timeout, cancellationToken);
                 return true;
             },
             cancellationToken);
 
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersNotChanged</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task ChangeMembersAsync(
         EtcdTopology topology, EtcdMember speaker, MemberChange change, EtcdAccess access, CancellationToken cancellationToken)
@@ -109,7 +109,7 @@ internal sealed class HealthProbe(
             speaker,
             async endpoint =>
             {
-                await client.ChangeMembersAsync(endpoint, access.Credentials, change, access.Time, cancellationToken);
+                await client.ChangeMembersAsync(endpoint, access.Credentials, change, access.Timeout, cancellationToken);
                 return true;
             },
             cancellationToken);
@@ -121,7 +121,7 @@ internal sealed class HealthProbe(
         => CallAsync(
             topology,
             member,
-            endpoint => client.HashAsync(endpoint, access.Credentials, revision, HashTime, cancellationToken),
+            endpoint => client.HashAsync(endpoint, access.Credentials, revision, HashTimeout, cancellationToken),
             cancellationToken);
 
     /// <summary>Returns the cluster version; null if the member does not report it.</summary>
@@ -134,7 +134,7 @@ internal sealed class HealthProbe(
             async endpoint =>
             {
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                limit.CancelAfter(access.Time);
+                limit.CancelAfter(access.Timeout);
                 try
                 {
                     return await EtcdConnection.ClusterVersionAsync(endpoint, access.Credentials, limit.Token);
@@ -186,7 +186,7 @@ internal sealed class HealthProbe(
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task SaveSnapshotAsync(
         EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, EtcdAccess access,
@@ -227,7 +227,7 @@ internal sealed class HealthProbe(
         EtcdEndpointHealth? direct = null;
         if (through is null || (directFirst && !_closedToUs.ContainsKey(host.Name)))
         {
-            TimeSpan time = through is null || access.Time < DirectTime ? access.Time : DirectTime;
+            TimeSpan time = through is null || access.Timeout < DirectTimeout ? access.Timeout : DirectTimeout;
             direct = await client.CheckAsync(new EtcdEndpoint(url), access.Credentials, time, cancellationToken);
             if (through is null || direct.MemberId is not null)
             {
@@ -249,7 +249,7 @@ internal sealed class HealthProbe(
     {
         long start = Stopwatch.GetTimestamp();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(access.Time);
+        limit.CancelAfter(access.Timeout);
         string? host = null;
         string error;
         try
@@ -257,7 +257,7 @@ internal sealed class HealthProbe(
             ResolvedSshTarget target = Target(topology, member);
             host = target.ToString();
             await using ISshTransport connection = await through!.ConnectAsync(target, limit.Token);
-            TimeSpan left = access.Time - Stopwatch.GetElapsedTime(start);
+            TimeSpan left = access.Timeout - Stopwatch.GetElapsedTime(start);
             EtcdEndpoint endpoint = new(url, connection.ConnectAsync);
             EtcdEndpointHealth row = left > TimeSpan.Zero
                 ? await client.CheckAsync(endpoint, access.Credentials, left, cancellationToken)

@@ -32,7 +32,7 @@ internal interface IEtcdHealthClient
     /// <summary>Transfers leadership from the leader to another member, and waits until the transfer is complete.</summary>
     /// <param name="targetId">The new leader's member ID in hex. If that member is down, the call hangs until the timeout.</param>
     /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>: the call timed out, or the leader returned an error.</exception>
+    /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>: the call timed out, or the leader returned an error.</exception>
     Task MoveLeaderAsync(
         EtcdEndpoint endpoint,
         EtcdClientCredentials credentials,
@@ -42,7 +42,7 @@ internal interface IEtcdHealthClient
 
     /// <summary>Sends a membership change once, without retries. Any voter forwards the change to the leader.</summary>
     /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersNotChanged</c>: the member returned an error, or the call timed out. After a
+    /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>: the member returned an error, or the call timed out. After a
     /// timeout the change may still have been applied.</exception>
     Task ChangeMembersAsync(
         EtcdEndpoint endpoint,
@@ -64,7 +64,7 @@ internal interface IEtcdHealthClient
 
     /// <summary>Streams a snapshot from a member, like <c>etcdctl snapshot save</c>. The stream ends with the database's SHA-256.</summary>
     /// <param name="progress">Called with the bytes received and the total bytes.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>: the member returned an error, or sent no data for 30
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>: the member returned an error, or sent no data for 30
     /// s.</exception>
     Task SaveSnapshotAsync(
         EtcdEndpoint endpoint,

@@ -31,7 +31,7 @@ internal sealed class MetricsPage
     private DateTimeOffset At { get; }
 
     /// <summary>The period that the counters cover; null if etcd does not report its start time.</summary>
-    public TimeSpan? Counted => _earlier is not null ? At - _earlier.At
+    public TimeSpan? CountedPeriod => _earlier is not null ? At - _earlier.At
         : Gauge(StartTime) is { } start ? At - DateTimeOffset.UnixEpoch.AddSeconds(start)
         : null;
 

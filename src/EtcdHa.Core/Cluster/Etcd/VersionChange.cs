@@ -11,7 +11,7 @@ internal static class VersionChange
     /// allow it only for root.
     /// </summary>
     public static EtcdCall<bool> IsAuthenticationOn { get; } = new(
-        EtcdError.EtcdAuthenticationUnknown, "authenticate", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.AuthenticationStatusUnknown, "authenticate", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             try
             {
@@ -35,7 +35,7 @@ internal static class VersionChange
         target is null ? DowngradeRequest.Types.DowngradeAction.Cancel : DowngradeRequest.Types.DowngradeAction.Enable, target ?? "");
 
     private static EtcdCall<bool> Downgrade(DowngradeRequest.Types.DowngradeAction action, string target) => new(
-        EtcdError.EtcdDowngradeFailed, "downgrade", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
+        EtcdError.DowngradeFailed, "downgrade", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
             await connection.Maintenance.DowngradeAsync(
                 new DowngradeRequest { Action = action, Version = target }, cancellationToken: limit);

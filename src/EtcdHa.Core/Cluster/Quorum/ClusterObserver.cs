@@ -16,15 +16,15 @@ internal sealed class ClusterObserver(
     EtcdTopology topology, IEtcdClusterClient health, ClusterHosts? hosts, TimeProvider clock, TimeSpan? hostTime = null)
 {
     // A member list that is empty or longer than this is treated as invalid.
-    private const int MostMembers = 64;
+    private const int MaxMembers = 64;
 
-    private static readonly TimeSpan PromptAnswer = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PromptResponseTime = TimeSpan.FromSeconds(1);
 
     private readonly TimeSpan _hostTime = hostTime ?? EtcdHealthClient.DefaultCommandTimeout;
     private (ClusterView View, long At)? _last;
 
     /// <summary>Discards the last observation, so that the stability period starts again at the next observation.</summary>
-    public void Forget() => _last = null;
+    public void Reset() => _last = null;
 
     /// <summary>Records a requested leadership transfer, so that the resulting new term does not restart the stability period.</summary>
     public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
@@ -38,7 +38,7 @@ internal sealed class ClusterObserver(
         Task early = ObserveHostAsync(disturbed, seen, cancellationToken);
         Task<IReadOnlyList<EtcdEndpointHealth>> asking = health.CheckAsync(topology, cancellationToken);
         IEnumerable<EtcdMember> others = topology.Members.Except(disturbed);
-        if (await Task.WhenAny(asking, Task.Delay(PromptAnswer, clock, cancellationToken)) == asking)
+        if (await Task.WhenAny(asking, Task.Delay(PromptResponseTime, clock, cancellationToken)) == asking)
         {
             IReadOnlyList<EtcdEndpointHealth> answers = await asking;
             others = others.Where(m => answers.First(r => r.Member == m).MemberId is null);
@@ -52,7 +52,7 @@ internal sealed class ClusterObserver(
         EtcdEndpointHealth? endpoint = rows.Where(r => r.HasQuorum == true && r.ClusterId == clusterId).MaxBy(r => r.IsLeader == true);
         IReadOnlyList<EtcdClusterMember>? list =
             endpoint is null ? null : await health.MembersAsync(topology, endpoint.Member!, cancellationToken);
-        list = list is { Count: > 0 and <= MostMembers } ? list : null;
+        list = list is { Count: > 0 and <= MaxMembers } ? list : null;
         EtcdQuorumMember[] members = list is null
             ? [.. topology.Members.Select(m => Of(m, null, rows.First(r => r.Member == m), seen.GetValueOrDefault(m.Name), clusterId))]
             : await Task.WhenAll(list.Select(entry => OfListAsync(entry, rows, seen, clusterId, cancellationToken)));
@@ -61,10 +61,10 @@ internal sealed class ClusterObserver(
         members =
         [
             .. members.OrderBy(m => m.Member is null ? order.Length : Array.IndexOf(order, m.Member))
-                .ThenBy(m => m.Service != EtcdMemberService.Serving),
+                .ThenBy(m => m.ServingState != EtcdServingState.Serving),
         ];
         EtcdEndpointHealth[] serving =
-            [.. members.Where(m => m.Service == EtcdMemberService.Serving).Select(m => m.Health).OfType<EtcdEndpointHealth>()];
+            [.. members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Health).OfType<EtcdEndpointHealth>()];
         (string?, ulong?)[] leaders = [.. serving.Where(r => r.MemberId is not null).Select(r => (r.LeaderId, r.RaftTerm)).Distinct()];
         ClusterView view = new()
         {
@@ -73,7 +73,7 @@ internal sealed class ClusterObserver(
                 Topology = topology,
                 ClusterId = clusterId,
                 Members = members,
-                IsListKnown = list is not null,
+                IsMemberListKnown = list is not null,
                 Problems = [.. Problems(members, list is not null, leaders)],
             },
             Hosts = seen,
@@ -89,7 +89,7 @@ internal sealed class ClusterObserver(
         IReadOnlyList<EtcdQuorumMember> members, bool isListKnown, (string?, ulong?)[] leaders) =>
     [
         .. isListKnown ? [] : (string[])["no member returned the member list; the topology's members are shown instead"],
-        .. members.Where(m => !ClusterView.Works(m)).Select(m => $"{m.Name}: {m.Reason}"),
+        .. members.Where(m => !ClusterView.IsHealthy(m)).Select(m => $"{m.Name}: {m.Reason}"),
         .. members.Where(m => m.Member is null).Select(m => $"{m.Name} is a cluster member but is not in the topology"),
         .. leaders.Length < 2 ? [] : (string[])["the members do not agree on the leader and the Raft term"],
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
@@ -113,15 +113,15 @@ internal sealed class ClusterObserver(
             && (row is null || !entry.ClientUrls.Contains(row.Member!.ClientUrl(topology))))
         {
             EtcdEndpointHealth listed = await health.CheckAsync(topology, entry, cancellationToken);
-            listed = listed.MemberId is { } id && id != entry.Id && listed.ClusterId == clusterId ? Misled(listed) : listed;
+            listed = listed.MemberId is { } id && id != entry.Id && listed.ClusterId == clusterId ? WrongMemberResult(listed) : listed;
             row = row is null || listed.MemberId is not null ? listed : row;
         }
 
-        return Of(member, entry, row ?? Unasked(entry), member is null ? null : seen.GetValueOrDefault(member.Name), clusterId);
+        return Of(member, entry, row ?? NeverStartedResult(entry), member is null ? null : seen.GetValueOrDefault(member.Name), clusterId);
     }
 
     // Members may advertise the same URL, such as a load balancer's. A response from another member says nothing about this member.
-    private static EtcdEndpointHealth Misled(EtcdEndpointHealth row) => new()
+    private static EtcdEndpointHealth WrongMemberResult(EtcdEndpointHealth row) => new()
     {
         Endpoint = row.Endpoint,
         Healthy = false,
@@ -129,7 +129,7 @@ internal sealed class ClusterObserver(
         Error = $"a different member, {row.MemberId}, responds at this member's URL",
     };
 
-    private static EtcdEndpointHealth Unasked(EtcdClusterMember entry) => new()
+    private static EtcdEndpointHealth NeverStartedResult(EtcdClusterMember entry) => new()
     {
         Endpoint = string.Join(',', entry.PeerUrls),
         Healthy = false,
@@ -142,13 +142,13 @@ internal sealed class ClusterObserver(
     private static EtcdQuorumMember Of(
         EtcdMember? member, EtcdClusterMember? entry, EtcdEndpointHealth row, HostEtcd? host, string? clusterId)
     {
-        (EtcdMemberService service, string reason) = clusterId is not null && row.ClusterId is { } other && other != clusterId
-                ? (EtcdMemberService.NotServing, $"the member belongs to another cluster, {other}")
-            : row.HasQuorum == true ? (EtcdMemberService.Serving, "")
-            : row.HasQuorum == false ? (EtcdMemberService.NotServing, row.Healthy ? $"the member is a {row.Role}" : row.Error)
+        (EtcdServingState service, string reason) = clusterId is not null && row.ClusterId is { } other && other != clusterId
+                ? (EtcdServingState.NotServing, $"the member belongs to another cluster, {other}")
+            : row.HasQuorum == true ? (EtcdServingState.Serving, "")
+            : row.HasQuorum == false ? (EtcdServingState.NotServing, row.Healthy ? $"the member is a {row.Role}" : row.Error)
             : host is { Own.Count: 0 }
-                ? (EtcdMemberService.NotServing, host.Stopped is null ? "etcd is not running on the host" : "stopped by Stop-EtcdMember")
-            : (EtcdMemberService.Unknown, row.Error);
+                ? (EtcdServingState.NotServing, host.Stopped is null ? "etcd is not running on the host" : "stopped by Stop-EtcdMember")
+            : (EtcdServingState.Unknown, row.Error);
         return new EtcdQuorumMember
         {
             Name = entry switch { null => member!.Name, { Name.Length: 0 } => entry.Id, _ => entry.Name },
@@ -156,8 +156,8 @@ internal sealed class ClusterObserver(
             Member = member,
             PeerUrls = entry?.PeerUrls ?? [],
             IsLearner = entry?.IsLearner ?? row.IsLearner ?? false,
-            IsLeader = row.IsLeader == true && service == EtcdMemberService.Serving,
-            Service = service,
+            IsLeader = row.IsLeader == true && service == EtcdServingState.Serving,
+            ServingState = service,
             Reason = reason,
             Health = row,
         };

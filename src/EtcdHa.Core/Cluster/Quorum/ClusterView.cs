@@ -29,13 +29,13 @@ internal sealed record ClusterView
     /// How long the set of healthy members, the leader and the term have been unchanged. A requested leadership transfer does not count as
     /// a change.
     /// </summary>
-    public TimeSpan SteadyFor { get; init; }
+    public TimeSpan StableFor { get; init; }
 
     /// <summary>How long the quorum is known to have been lost.</summary>
     public TimeSpan LostFor { get; init; }
 
     /// <summary>Whether no member responds and every host of the topology was inspected and runs no etcd of this cluster.</summary>
-    public bool IsNothingRunning => Quorum is { IsListKnown: false, Serving: 0, Unknown: 0 }
+    public bool IsNothingRunning => Quorum is { IsMemberListKnown: false, Serving: 0, Unknown: 0 }
         && Quorum.Topology.Members.All(IsDown);
 
     /// <summary>Checks whether the quorum has been lost for longer than an election or a brief overload would explain.</summary>
@@ -53,11 +53,11 @@ internal sealed record ClusterView
 
     /// <summary>The healthy topology member to send cluster-wide requests to, preferably the leader; null if there is none.</summary>
     public EtcdMember? Endpoint
-        => Quorum.Members.Where(m => m is { Service: EtcdMemberService.Serving, Member: not null }).MaxBy(m => m.IsLeader)?.Member;
+        => Quorum.Members.Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null }).MaxBy(m => m.IsLeader)?.Member;
 
     /// <summary>Checks whether a member is a healthy voter or a healthy learner.</summary>
-    public static bool Works(EtcdQuorumMember member)
-        => member.Service == EtcdMemberService.Serving || member is { IsLearner: true, Health.Healthy: true };
+    public static bool IsHealthy(EtcdQuorumMember member)
+        => member.ServingState == EtcdServingState.Serving || member is { IsLearner: true, Health.Healthy: true };
 
     /// <summary>
     /// The etcd minor version of the data. From 3.6 on, members report it as their storage version. Before 3.6 it is the lowest member
@@ -76,23 +76,23 @@ internal sealed record ClusterView
         {
             Members =
             [
-                .. Quorum.Members.Select(m => members.Any(mended => mended.Name == m.Member?.Name)
-                    ? m with { Service = EtcdMemberService.Serving } : m),
+                .. Quorum.Members.Select(m => members.Any(fixedByInstall => fixedByInstall.Name == m.Member?.Name)
+                    ? m with { ServingState = EtcdServingState.Serving } : m),
             ],
         },
     };
 
-    /// <summary>Returns this view with <see cref="SteadyFor"/> and <see cref="LostFor"/> continued from the previous view.</summary>
+    /// <summary>Returns this view with <see cref="StableFor"/> and <see cref="LostFor"/> continued from the previous view.</summary>
     /// <param name="earlier">The previous view; null if this is the first.</param>
     /// <param name="passed">The time between the two views.</param>
     public ClusterView After(ClusterView? earlier, TimeSpan passed) => earlier is null ? this : this with
     {
-        SteadyFor = IsLedAs(earlier) && Serving.SetEquals(earlier.Serving) ? earlier.SteadyFor + passed : TimeSpan.Zero,
+        StableFor = HasSameLeaderAs(earlier) && Serving.SetEquals(earlier.Serving) ? earlier.StableFor + passed : TimeSpan.Zero,
         LostFor = Quorum.HasQuorum == false && earlier.Quorum.HasQuorum == false ? earlier.LostFor + passed : TimeSpan.Zero,
     };
 
-    private bool IsLedAs(ClusterView earlier)
+    private bool HasSameLeaderAs(ClusterView earlier)
         => Leader is { } leader && (leader == earlier.Leader || leader == (earlier.SuccessorId, earlier.Leader?.Term + 1));
 
-    private HashSet<string> Serving => [.. Quorum.Members.Where(m => m.Service == EtcdMemberService.Serving).Select(m => m.Name)];
+    private HashSet<string> Serving => [.. Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Name)];
 }

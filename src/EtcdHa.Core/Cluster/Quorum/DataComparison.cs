@@ -28,24 +28,24 @@ internal static class DataComparison
         return [.. rows.Select(r => r.Hash is null ? r : r with { Reason = "the members' compact revisions differed in every attempt" })];
     }
 
-    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>; <c>EtcdDataNotCompared</c>: the data could not be
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>; <c>DataComparisonFailed</c>: the data could not be
     /// compared.</exception>
     public static async Task RequireSameAsync(IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
         EtcdDataComparison[] others =
-            [.. (await CompareAsync(health, view, cancellationToken)).Where(r => r.State != EtcdDataState.Same)];
+            [.. (await CompareAsync(health, view, cancellationToken)).Where(r => r.State != EtcdDataState.Consistent)];
         if (others.Length > 0)
         {
             EtcdError errorId = others.All(r => r.State == EtcdDataState.Unknown)
-                ? EtcdError.EtcdDataNotCompared
-                : EtcdError.EtcdDataDiffers;
+                ? EtcdError.DataComparisonFailed
+                : EtcdError.DataInconsistent;
             string found = string.Join("; ", others.Select(r => $"{r.Name}: {r.Finding}"));
             throw new EtcdClusterException(errorId, view.Quorum.Topology, found) { Subject = view.Quorum.Topology };
         }
     }
 
     /// <summary>Works like <see cref="RequireSameAsync"/>, but only warns if the data could not be compared.</summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
     public static async Task CheckAsync(
         IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
     {
@@ -53,7 +53,7 @@ internal static class DataComparison
         {
             await RequireSameAsync(health, view, cancellationToken);
         }
-        catch (EtcdClusterException e) when (e.Id == EtcdError.EtcdDataNotCompared)
+        catch (EtcdClusterException e) when (e.Id == EtcdError.DataComparisonFailed)
         {
             warn($"{e.Message} Run Compare-EtcdData to compare the data.");
         }
@@ -70,12 +70,12 @@ internal static class DataComparison
 
     /// <summary>Compares members that have just started on their own data with the others. Members that are not healthy are skipped, and
     /// so is a cluster with several versions of etcd, because those compute different hashes.</summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
     public static async Task CheckStartedAsync(
         IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<string> warn,
         CancellationToken cancellationToken)
     {
-        EtcdQuorumMember[] healthy = [.. view.Quorum.Members.Where(ClusterView.Works)];
+        EtcdQuorumMember[] healthy = [.. view.Quorum.Members.Where(ClusterView.IsHealthy)];
         if (healthy.Length < 2 || healthy.DistinctBy(m => m.Health?.Version).Count() > 1)
         {
             return;
@@ -83,11 +83,11 @@ internal static class DataComparison
 
         IEnumerable<EtcdDataComparison> rows = (await CompareAsync(health, view, cancellationToken))
             .Where(row => healthy.Any(m => m.Name == row.Name) && started.Any(m => m.Name == row.Member?.Name));
-        foreach (EtcdDataComparison row in rows.Where(row => row.State != EtcdDataState.Same))
+        foreach (EtcdDataComparison row in rows.Where(row => row.State != EtcdDataState.Consistent))
         {
             warn(row.State == EtcdDataState.Unknown
                 ? $"{row.Name}: the data could not be compared with the other members' ({row.Reason}). Run Compare-EtcdData."
-                : throw new EtcdClusterException(EtcdError.EtcdDataDiffers, view.Quorum.Topology, $"{row.Name}: {row.Finding}")
+                : throw new EtcdClusterException(EtcdError.DataInconsistent, view.Quorum.Topology, $"{row.Name}: {row.Finding}")
                 {
                     Subject = view.Quorum.Topology,
                 });
@@ -108,8 +108,8 @@ internal static class DataComparison
 
         // If all members responded and no hash has a majority, the operator must choose, so every member counts as divergent.
         IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
-        bool isTie = rows.All(r => r.State == EtcdDataState.Undecided);
-        return disruption with { DivergentMembers = [.. rows.Where(r => isTie || r.State == EtcdDataState.Differs).Select(r => r.Name)] };
+        bool isTie = rows.All(r => r.State == EtcdDataState.NoMajority);
+        return disruption with { DivergentMembers = [.. rows.Where(r => isTie || r.State == EtcdDataState.Inconsistent).Select(r => r.Name)] };
     }
 
     // Equal hashes at the lowest revision are not enough if a member never receives the later revisions, as in an empty cluster with the
@@ -136,8 +136,8 @@ internal static class DataComparison
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
         return behind.Length == 0 ? rows
             : [.. rows.Select(r => r.Hash is null ? r
-                : !isMinority ? r with { State = EtcdDataState.Undecided }
-                : behind.Contains(r.Name) ? r with { State = EtcdDataState.Differs }
+                : !isMinority ? r with { State = EtcdDataState.NoMajority }
+                : behind.Contains(r.Name) ? r with { State = EtcdDataState.Inconsistent }
                 : r)];
     }
 
@@ -145,15 +145,15 @@ internal static class DataComparison
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];
-        uint? right = hashes.Length == 1 ? hashes[0] : hashes.FirstOrDefault(hash => rows.Count(r => r.Hash == hash) > rows.Length / 2);
+        uint? valid = hashes.Length == 1 ? hashes[0] : hashes.FirstOrDefault(hash => rows.Count(r => r.Hash == hash) > rows.Length / 2);
         return
         [
             .. rows.Select(r => r with
             {
                 State = r.Hash is null ? EtcdDataState.Unknown
-                    : right is null ? EtcdDataState.Undecided
-                    : r.Hash == right ? EtcdDataState.Same
-                    : EtcdDataState.Differs,
+                    : valid is null ? EtcdDataState.NoMajority
+                    : r.Hash == valid ? EtcdDataState.Consistent
+                    : EtcdDataState.Inconsistent,
             }),
         ];
     }
@@ -170,7 +170,7 @@ internal static class DataComparison
                 State = EtcdDataState.Unknown,
                 Reason = member.Member is null ? "the member is not in the topology" : member.Reason,
             };
-            if (member.Member is null || !ClusterView.Works(member))
+            if (member.Member is null || !ClusterView.IsHealthy(member))
             {
                 return row;
             }
@@ -181,7 +181,7 @@ internal static class DataComparison
                 return row with
                 {
                     Hash = hash.Hash,
-                    Revision = revision == 0 ? hash.Newest : revision,
+                    Revision = revision == 0 ? hash.LatestRevision : revision,
                     CompactRevision = hash.CompactRevision,
                     Reason = "",
                 };

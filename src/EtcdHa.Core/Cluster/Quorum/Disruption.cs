@@ -19,7 +19,7 @@ internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember>
     public bool NeedsKubelet { get; init; } = true;
 
     /// <summary>Whether the action makes the members unavailable, temporarily or indefinitely.</summary>
-    public bool TakesAway => Step is EtcdQuorumStep.Restart or EtcdQuorumStep.Stop or EtcdQuorumStep.Defragment;
+    public bool MakesUnavailable => Step is EtcdQuorumStep.Restart or EtcdQuorumStep.Stop or EtcdQuorumStep.Defragment;
 
     public string Names => string.Join(", ", Members.Select(m => m.Name).Append(OtherId).OfType<string>());
 

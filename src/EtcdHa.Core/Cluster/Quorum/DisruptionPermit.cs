@@ -24,7 +24,7 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     /// Whether the member can become healthy. False if the cluster had no quorum: the member can then start, but it is healthy only when
     /// enough other members run.
     /// </summary>
-    public bool CanServe => Reason is not (EtcdQuorumReason.QuorumIsLost or EtcdQuorumReason.NothingRuns);
+    public bool CanBecomeHealthy => Reason is not (EtcdQuorumReason.QuorumAlreadyLost or EtcdQuorumReason.ClusterNotRunning);
 
     /// <summary>Whether etcd starts with the manifest that its host already has.</summary>
     public bool KeepsManifest => Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
@@ -32,6 +32,6 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
 
     /// <summary>Whether the change makes the kubelet stop etcd and start a new process.</summary>
     public bool RestartsEtcd => Change.Step.Effect == StepEffect.RestartsEtcd
-        && !(Change is { HasOtherBytes: true, Step: FileStep file } && Before.Manifest is { } old
+        && !(Change is { ChangesContent: true, Step: FileStep file } && Before.Manifest is { } old
             && ManifestDifference.IsSamePod(old, Encoding.UTF8.GetString(file.Content.Span)));
 }

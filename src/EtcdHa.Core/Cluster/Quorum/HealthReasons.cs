@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// Explains why members are unhealthy. It combines each endpoint's error with etcd's log, or with the reason why etcd did not start, if the
 /// host responds in time.
 /// </summary>
-internal sealed class HealthReasons(ClusterHosts hosts)
+internal sealed class UnhealthyReasons(ClusterHosts hosts)
 {
     private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(10);
 

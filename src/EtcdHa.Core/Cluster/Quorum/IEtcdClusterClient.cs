@@ -26,11 +26,11 @@ internal interface IEtcdClusterClient
     Task<IReadOnlyList<EtcdClusterMember>?> MembersAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken);
 
     /// <summary>Transfers leadership from the leader to another member, with a timeout of 5 s.</summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
     Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken);
 
     /// <summary>Sends a membership change to a voter once, without retries.</summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersNotChanged</c>: the change may still have been applied.</exception>
+    /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>: the change may still have been applied.</exception>
     Task ChangeMembersAsync(EtcdTopology topology, EtcdMember endpoint, MemberChange change, CancellationToken cancellationToken);
 
     /// <summary>Returns a member's hash of its data at a revision. Revision 0 means the latest revision.</summary>
@@ -44,7 +44,7 @@ internal interface IEtcdClusterClient
 
     /// <summary>Streams a snapshot from a member. The stream ends with the database's SHA-256.</summary>
     /// <param name="progress">Called with the bytes received and the total bytes.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>.</exception>
     Task SaveSnapshotAsync(
         EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, CancellationToken cancellationToken);
 

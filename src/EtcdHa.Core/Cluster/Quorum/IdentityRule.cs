@@ -13,7 +13,7 @@ internal static class IdentityRule
 {
     private const string PeerUrls = "initial-advertise-peer-urls";
     private const string Cluster = "initial-cluster";
-    private static readonly string[] Places = ["data-dir", "wal-dir"];
+    private static readonly string[] DirectoryFlags = ["data-dir", "wal-dir"];
 
     /// <summary>Returns the identity settings that a new manifest would change; empty if the member keeps its identity.</summary>
     /// <returns>One text per setting, with the old and the new value.</returns>
@@ -25,30 +25,30 @@ internal static class IdentityRule
         }
 
         EtcdCommandLine then = pod.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]);
-        EtcdQuorumMember? entry = view is { Quorum.IsListKnown: true } ? view.Find(member) : null;
+        EtcdQuorumMember? entry = view is { Quorum.IsMemberListKnown: true } ? view.Find(member) : null;
 
         // Allow a rollback: an unhealthy member may return to a data directory that has the member's own bootstrap IDs.
-        bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.Service != EtcdMemberService.Serving;
+        bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.ServingState != EtcdServingState.Serving;
 
         // A member that keeps its data and its peer URL may take any name that no other member has.
         bool isRenamed = entry?.PeerUrls.Contains(then[PeerUrls]) == true && now[PeerUrls] == then[PeerUrls]
             && !view!.Quorum.Members.Any(m => m != entry && m.Name == then["name"]);
         string[] changed =
         [
-            .. Places.Where(name => now[name] != then[name] && !(host.Own is [{ HoldsData: true }] && name == "data-dir")),
+            .. DirectoryFlags.Where(name => now[name] != then[name] && !(host.Own is [{ HoldsData: true }] && name == "data-dir")),
             .. now["name"] == then["name"] || entry?.Name == then["name"] || isRenamed ? Array.Empty<string>() : ["name"],
             .. now[PeerUrls] == then[PeerUrls] || entry?.PeerUrls.Contains(then[PeerUrls]) == true ? Array.Empty<string>() : [PeerUrls],
-            .. Set(now[Cluster]).SetEquals(Set(then[Cluster])) || IsList(view, entry, then) ? Array.Empty<string>() : [Cluster],
+            .. Set(now[Cluster]).SetEquals(Set(then[Cluster])) || MatchesMemberList(view, entry, then) ? Array.Empty<string>() : [Cluster],
         ];
         return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 
     // The member list shows a member's new name only after the member has started with that name.
-    private static bool IsList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
-        => view is { Quorum.IsListKnown: true } && Set(then[Cluster]).SetEquals(
+    private static bool MatchesMemberList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
+        => view is { Quorum.IsMemberListKnown: true } && Set(then[Cluster]).SetEquals(
             view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));
 
-    private static string Shown(string? value) => value is null ? "(none)" : RemoteText.Visible(value);
+    private static string Shown(string? value) => value is null ? "(none)" : RemoteText.Sanitize(value);
 
     private static HashSet<string> Set(string? urls) => [.. (urls ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)];
 }

@@ -11,7 +11,7 @@ internal static class LeaderMove
     /// <param name="without">The members that must not become leader, because they are about to be disrupted.</param>
     /// <param name="to">The name of the new leader; null to try the most up-to-date member first.</param>
     /// <returns>The ID of the new leader.</returns>
-    /// <exception cref="EtcdClusterException"><c>EtcdLeaderNotMoved</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
     public static async Task<string> RunAsync(
         IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> without, string? to, Action<string> verbose,
         CancellationToken cancellationToken)
@@ -20,12 +20,12 @@ internal static class LeaderMove
         EtcdQuorumMember? leader = view.Quorum.Members.FirstOrDefault(m => m.IsLeader);
         if (leader is null)
         {
-            throw new EtcdClusterException(EtcdError.EtcdLeaderNotMoved, topology, "there is no leader") { Subject = topology };
+            throw new EtcdClusterException(EtcdError.LeaderTransferFailed, topology, "there is no leader") { Subject = topology };
         }
 
-        EtcdMember speaker = leader.Member ?? Answering(leader.Name, new EtcdEndpoint(new Uri(leader.Health!.Endpoint)));
+        EtcdMember speaker = leader.Member ?? MemberAt(leader.Name, new EtcdEndpoint(new Uri(leader.Health!.Endpoint)));
         IEnumerable<EtcdQuorumMember> targets = view.Quorum.Members
-            .Where(m => m is { IsLearner: false, IsLeader: false, Service: EtcdMemberService.Serving, Id: not null })
+            .Where(m => m is { IsLearner: false, IsLeader: false, ServingState: EtcdServingState.Serving, Id: not null })
             .Where(m => (to is null || m.Name == to) && !without.Any(w => w.Name == m.Member?.Name))
             .OrderByDescending(m => m.Health?.RaftAppliedIndex ?? m.Health?.RaftIndex);
         EtcdClusterException? last = null;
@@ -44,10 +44,10 @@ internal static class LeaderMove
         }
 
         string none = to is null ? "no other member can become leader" : $"{to} is not a healthy voter";
-        throw last ?? new EtcdClusterException(EtcdError.EtcdLeaderNotMoved, leader.Name, none) { Subject = speaker };
+        throw last ?? new EtcdClusterException(EtcdError.LeaderTransferFailed, leader.Name, none) { Subject = speaker };
     }
 
     // A leader that is not in the topology is contacted at the endpoint where it responded.
-    private static EtcdMember Answering(string name, EtcdEndpoint endpoint)
+    private static EtcdMember MemberAt(string name, EtcdEndpoint endpoint)
         => new(name, endpoint.Host) { ClientPort = endpoint.ClientUrl.Port };
 }

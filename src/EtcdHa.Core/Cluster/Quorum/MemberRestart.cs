@@ -13,11 +13,11 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal static class MemberRestart
 {
-    public static readonly TimeSpan EndTime = TimeSpan.FromSeconds(90);
+    public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(90);
 
     /// <param name="isDefragmented">Whether to defragment the database while the member is stopped.</param>
-    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: the member has no manifest; <c>EtcdToolMissing</c>;
-    /// <c>EtcdStillRuns</c>: etcd did not exit.</exception>
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: the member has no manifest; <c>DefragmentationToolNotFound</c>;
+    /// <c>EtcdStopTimeout</c>: etcd did not exit.</exception>
     public static async Task<EtcdMemberRestart> RunAsync(
         QuorumGuard quorumGuard, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken,
         bool isDefragmented = false)
@@ -26,13 +26,13 @@ internal static class MemberRestart
         if (before.Manifest is null)
         {
             throw before.Stopped is null ? NotInstalled(session, member)
-                : new EtcdHostException(EtcdError.EtcdMemberStopped, session.HostName, member) { Subject = member };
+                : new EtcdHostException(EtcdError.MemberStopped, session.HostName, member) { Subject = member };
         }
 
         FileStep manifest = MemberSteps.Manifest(before.Manifest);
         var change = new StepChange(manifest, manifest.Path, HostStep.RootOwner, EtcdChange.Restarted, "requested");
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
-        string stop = AsideScript.Stop(manifest.Path, before.Own, topology.DataDirectory, EndTime, isForGood: false);
+        string stop = MoveAsideScript.Stop(manifest.Path, before.Own, topology.DataDirectory, StopTimeout, isForGood: false);
         (string script, TimeSpan longer) = (stop + "back\n", TimeSpan.Zero);
         if (isDefragmented && before.Own is [{ } etcd, ..])
         {
@@ -40,7 +40,7 @@ internal static class MemberRestart
             script = OfflineDefragmentation.Prepare(etcd.Id) + stop + OfflineDefragmentation.Run(topology.DataDirectory) + "back\n";
         }
 
-        await EndAsync(session, topology, member, "restart etcd", script, cancellationToken, longer);
+        await RunStopScriptAsync(session, topology, member, "restart etcd", script, cancellationToken, longer);
         await quorumGuard.WaitForRecoveryAsync(permit, cancellationToken);
         EtcdProcess after = await quorumGuard.AwaitProcessAsync(permit, cancellationToken);
         return new EtcdMemberRestart
@@ -72,7 +72,7 @@ internal static class MemberRestart
         try
         {
             RemoteOutput found = await session.RunAsync(
-                "find etcdutl", V2StoreCheck.Find(runner), EndTime, cancellationToken, repeatable: true);
+                "find etcdutl", V2StoreCheck.Find(runner), StopTimeout, cancellationToken, repeatable: true);
             return found.ExitCode == 0 ? runner : null;
         }
         catch (EtcdTimeoutException)
@@ -86,34 +86,34 @@ internal static class MemberRestart
     /// <param name="manifest">The new manifest.</param>
     /// <param name="tool">The command from <see cref="FindV2StoreToolAsync"/>.</param>
     /// <returns>The reason why the data could not be checked; null if the check found no v2 data.</returns>
-    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>, and the errors of <see cref="EndAsync"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>, and the errors of <see cref="RunStopScriptAsync"/>.</exception>
     public static async Task<string?> CheckV2StoreAsync(
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)
     {
         // The manifest is kept where Start-EtcdMember finds it, in case the script is interrupted.
-        string stop = AsideScript.MakeRoom + AsideScript.Stop(
-            permit.Change.Path, permit.Before.Own, topology.DataDirectory, EndTime, isForGood: false,
+        string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
+            permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
         string check = V2StoreCheck.Run(tool, manifest, topology.DataDirectory, MemberSteps.WalDirectory(topology, permit.Member));
-        RemoteOutput answer = await EndAsync(
+        RemoteOutput answer = await RunStopScriptAsync(
             session, topology, permit.Member, "check for etcd v2 data", stop + check, cancellationToken, V2StoreCheck.Time);
         return answer.Answer.Value("untold");
     }
 
-    /// <summary>Runs a script built with <see cref="AsideScript.Stop"/>, and turns its exit code into an error.</summary>
+    /// <summary>Runs a script built with <see cref="MoveAsideScript.Stop"/>, and turns its exit code into an error.</summary>
     /// <param name="longer">Extra time for the work that the script does in addition to stopping etcd.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back; <c>EtcdToolMissing</c>;
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back; <c>DefragmentationToolNotFound</c>;
     /// <c>EtcdV2StoreInUse</c>.</exception>
-    public static async Task<RemoteOutput> EndAsync(
+    public static async Task<RemoteOutput> RunStopScriptAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, string what, string stop, CancellationToken cancellationToken,
         TimeSpan longer = default)
     {
         RemoteOutput answer = await session.ChangeAsync(
-            what, AsideScript.Functions + stop, EndTime + TimeSpan.FromSeconds(30) + longer, cancellationToken);
+            what, MoveAsideScript.Functions + stop, StopTimeout + TimeSpan.FromSeconds(30) + longer, cancellationToken);
         if (answer.ExitCode == OfflineDefragmentation.NoTool)
         {
-            throw new EtcdHostException(EtcdError.EtcdToolMissing, session.HostName) { Subject = member };
+            throw new EtcdHostException(EtcdError.DefragmentationToolNotFound, session.HostName) { Subject = member };
         }
 
         if (answer.ExitCode == V2StoreCheck.HasContent)
@@ -121,10 +121,10 @@ internal static class MemberRestart
             throw new EtcdHostException(EtcdError.EtcdV2StoreInUse, session.HostName) { Subject = member };
         }
 
-        if (answer.ExitCode == AsideScript.StillRuns)
+        if (answer.ExitCode == MoveAsideScript.StillRunning)
         {
             (string host, string data) = (session.HostName, topology.DataDirectory);
-            throw new EtcdHostException(EtcdError.EtcdStillRuns, host, EndTime.TotalSeconds, data, "the kubelet is running")
+            throw new EtcdHostException(EtcdError.EtcdStopTimeout, host, StopTimeout.TotalSeconds, data, "the kubelet is running")
             {
                 Subject = member,
             };

@@ -8,7 +8,7 @@ internal static class MemberStatuses
 {
     // Messages that etcd logs before it exits because of data that a restart cannot fix (raft: log.go, commitTo; etcdserver:
     // cluster_util.go, corrupt.go).
-    private static readonly string[] DataIsLost =
+    private static readonly string[] DataLossMessages =
         ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
 
     /// <param name="view">The cluster view, including the facts of all reachable hosts.</param>
@@ -17,7 +17,7 @@ internal static class MemberStatuses
         ClusterView view, ClusterHosts hosts, string stagingPath, CancellationToken cancellationToken)
     {
         EtcdQuorum cluster = view.Quorum;
-        var reasons = new HealthReasons(hosts);
+        var reasons = new UnhealthyReasons(hosts);
         IEnumerable<(EtcdMember? Member, EtcdQuorumMember? Entry)> all =
         [
             .. cluster.Topology.Members.Select(member => ((EtcdMember?)member, view.Find(member))),
@@ -27,7 +27,7 @@ internal static class MemberStatuses
         return await Task.WhenAll(all.Select(async one =>
         {
             bool mayTell = one.Member is not null && view.Hosts.TryGetValue(one.Member.Name, out HostEtcd? host) && host.Stopped is null
-                && !(one.Entry is { } entry && ClusterView.Works(entry));
+                && !(one.Entry is { } entry && ClusterView.IsHealthy(entry));
             string log = mayTell ? await reasons.LogAsync(cluster.Topology, one.Member!, cancellationToken) : "";
             return Of(view, one.Member, one.Entry, log) with
             {
@@ -50,7 +50,7 @@ internal static class MemberStatuses
         if (member is not null && host is not null)
         {
             danger = NextStartRule.DataUnavailable(member.Name, view.Quorum.Topology, member, host);
-            bool works = state is EtcdMemberState.Serving or EtcdMemberState.Learning;
+            bool works = state is EtcdMemberState.Serving or EtcdMemberState.CatchingUp;
             state = danger is null || works ? state : EtcdMemberState.DataUnavailable;
             data = danger is null ? data : EtcdDataOwner.Unknown;
             danger ??= NextStartRule.ForceNewCluster(member.Name, view.Quorum.Topology, member, host);
@@ -65,7 +65,7 @@ internal static class MemberStatuses
             MemberId = entry?.Id,
             PeerUrls = entry?.PeerUrls ?? [],
             State = state,
-            Role = entry is null || !view.Quorum.IsListKnown ? null
+            Role = entry is null || !view.Quorum.IsMemberListKnown ? null
                 : entry.IsLearner ? EtcdMemberRole.Learner
                 : entry.IsLeader ? EtcdMemberRole.Leader
                 : EtcdMemberRole.Follower,
@@ -98,14 +98,14 @@ internal static class MemberStatuses
         EtcdMember? member, EtcdQuorumMember? entry, HostEtcd? host, EtcdDataOwner? data, string log)
         => member is null ? EtcdMemberState.NotInTopology
             : entry is null ? (data == EtcdDataOwner.ThisCluster ? EtcdMemberState.Removed : EtcdMemberState.NotAdded)
-            : entry.Service == EtcdMemberService.Serving ? EtcdMemberState.Serving
-            : ClusterView.Works(entry) ? EtcdMemberState.Learning
+            : entry.ServingState == EtcdServingState.Serving ? EtcdMemberState.Serving
+            : ClusterView.IsHealthy(entry) ? EtcdMemberState.CatchingUp
             : host is null ? EtcdMemberState.Unknown
-            : HasNeverStarted(entry) ? (host.MayRun ? EtcdMemberState.FailsToJoin : EtcdMemberState.NotStarted)
+            : HasNeverStarted(entry) ? (host.MayRun ? EtcdMemberState.JoinFailed : EtcdMemberState.NotStarted)
             : data is EtcdDataOwner.None or EtcdDataOwner.AnotherCluster || (data == EtcdDataOwner.ThisCluster && entry.Id is not null)
-                || DataIsLost.Any(words => log.Contains(words, StringComparison.Ordinal)) ? EtcdMemberState.DataLost
+                || DataLossMessages.Any(words => log.Contains(words, StringComparison.Ordinal)) ? EtcdMemberState.DataLost
             : host.Stopped is not null ? EtcdMemberState.Stopped
-            : entry.Service == EtcdMemberService.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
+            : entry.ServingState == EtcdServingState.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
             : EtcdMemberState.Down;
 
     // The member list has no name for a member until its first start, so the ID is used as its name.
@@ -140,8 +140,8 @@ internal static class MemberStatuses
                 : "permanently, run Get-EtcdRecoveryOption."),
         EtcdMemberState.Unknown => "Make the member's client port reachable from this computer.",
         EtcdMemberState.Stopped => $"Run Start-EtcdMember -Member {name} to start the member.",
-        EtcdMemberState.Learning => $"Run Repair-EtcdMember -Member {name} to promote the learner once it has caught up.",
-        EtcdMemberState.NotStarted or EtcdMemberState.FailsToJoin
+        EtcdMemberState.CatchingUp => $"Run Repair-EtcdMember -Member {name} to promote the learner once it has caught up.",
+        EtcdMemberState.NotStarted or EtcdMemberState.JoinFailed
             => $"Run Repair-EtcdMember -Member {name} to finish adding the member, or Remove-EtcdMember -Member {name} to remove it.",
         EtcdMemberState.Removed
             => $"Run Repair-EtcdMember -Member {name} to add the member again, or Uninstall-EtcdMember -Member {name} to clean its host.",

@@ -15,7 +15,7 @@ internal static class MemberStop
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Stops a member after the quorum guard has allowed the stop. Does nothing if the member is already stopped.</summary>
-    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, <c>EtcdStillRuns</c>, and the errors of
+    /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, <c>EtcdStopTimeout</c>, and the errors of
     /// <see cref="NextStartRule"/>.</exception>
     public static async Task StopAsync(
         QuorumGuard quorumGuard, HostSession session, EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken)
@@ -43,15 +43,15 @@ internal static class MemberStop
 
     /// <summary>Moves the manifest to where <see cref="StartAsync"/> finds it, and waits until etcd has exited.</summary>
     /// <param name="mayBeCrashing">Whether to wait 3 s longer, because the kubelet may start a crashing etcd once more.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back.</exception>
     public static async Task TakeManifestOutAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, HostEtcd now, bool mayBeCrashing,
         CancellationToken cancellationToken)
     {
-        string stop = (now.Manifest is null ? "" : AsideScript.MakeRoom) + AsideScript.Stop(
-            MemberSteps.ManifestPath, now.Own, topology.DataDirectory, MemberRestart.EndTime, isForGood: mayBeCrashing,
+        string stop = (now.Manifest is null ? "" : MoveAsideScript.ArchiveStoppedManifest) + MoveAsideScript.Stop(
+            MemberSteps.ManifestPath, now.Own, topology.DataDirectory, MemberRestart.StopTimeout, isForGood: mayBeCrashing,
             keptAs: MemberSteps.StoppedManifestPath);
-        await MemberRestart.EndAsync(session, topology, member, "stop etcd", stop, cancellationToken);
+        await MemberRestart.RunStopScriptAsync(session, topology, member, "stop etcd", stop, cancellationToken);
     }
 
     /// <summary>
@@ -60,7 +60,7 @@ internal static class MemberStop
     /// </summary>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and the errors of
     /// <see cref="QuorumGuard.BeginDisruptionAsync"/>.</exception>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     public static async Task StartAsync(
         QuorumGuard quorumGuard, HostSession session, EtcdMember member, CancellationToken cancellationToken)
     {
@@ -75,7 +75,7 @@ internal static class MemberStop
         DisruptionPermit permit = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(member, before, change), cancellationToken);
         if (before.Stopped is not null)
         {
-            string script = $"{AsideScript.Aside}aside {PosixShell.Join(MemberSteps.StoppedManifestPath, manifest.Path)}\n";
+            string script = $"{MoveAsideScript.Aside}aside {PosixShell.Join(MemberSteps.StoppedManifestPath, manifest.Path)}\n";
             (await session.ChangeAsync("start etcd", script, MoveTime, cancellationToken)).ThrowIfFailed();
         }
 
@@ -85,14 +85,14 @@ internal static class MemberStop
     /// <summary>
     /// Waits until members that were started together are healthy. Returns early if too few members are running for a quorum.
     /// </summary>
-    public static async Task<ClusterView> AwaitAsync(
+    public static async Task<ClusterView> WaitUntilHealthyAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)
     {
         var poll = new Poll(clock, limit, Pause);
         while (true)
         {
             ClusterView view = await quorumGuard.ObserveAsync(members, cancellationToken);
-            if (view.TooFewRun || poll.IsExpired || members.All(m => view.Find(m) is { } found && ClusterView.Works(found)))
+            if (view.TooFewRun || poll.IsExpired || members.All(m => view.Find(m) is { } found && ClusterView.IsHealthy(found)))
             {
                 return view;
             }

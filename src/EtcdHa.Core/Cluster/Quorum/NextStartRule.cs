@@ -83,7 +83,7 @@ internal static class NextStartRule
         };
         return refusals.FirstOrDefault() is not { } refusal ? decision : decision with
         {
-            Verdict = EtcdQuorumVerdict.No,
+            Verdict = EtcdQuorumVerdict.Deny,
             Reason = EtcdQuorumReason.UnsafeNextStart,
             Text = refusal.Message.TrimEnd('.'),
             Remedy = refusal.RecommendedAction,
@@ -97,7 +97,7 @@ internal static class NextStartRule
 
     private static EtcdHostException? Mismatch(string hostName, EtcdTopology topology, EtcdMember member, string? other)
         => other is null ? null
-            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, RemoteText.Visible(other),
+            : new(EtcdError.DataDirectoryMismatch, hostName, member.Name, RemoteText.Sanitize(other),
                 topology.DataDirectory)
             { Subject = member };
 }

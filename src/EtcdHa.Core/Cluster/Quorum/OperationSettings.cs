@@ -26,7 +26,7 @@ internal sealed record OperationSettings
     public TimeSpan KubeletTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long the cluster must have been healthy before the next disruption.</summary>
-    public TimeSpan StabilityPeriod { get; init; } = QuorumRule.Steady;
+    public TimeSpan StabilityPeriod { get; init; } = QuorumRule.StabilityPeriod;
 
     /// <summary>How long to wait for a new etcd process after a manifest change. The default is <see cref="HealthTimeout"/>.</summary>
     public TimeSpan RestartTimeout { get => field == TimeSpan.Zero ? HealthTimeout : field; init; }
@@ -34,7 +34,7 @@ internal sealed record OperationSettings
     /// <summary>
     /// How long to wait for etcd to exit after its manifest is removed. The kubelet rescans every 20 s, and gives a pod 30 s.
     /// </summary>
-    public TimeSpan StopTimeout { get; init; } = MemberRestart.EndTime;
+    public TimeSpan StopTimeout { get; init; } = MemberRestart.StopTimeout;
 
     /// <summary>The pause between two observations.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(500);

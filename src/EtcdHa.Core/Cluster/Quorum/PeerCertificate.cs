@@ -14,9 +14,9 @@ internal static class PeerCertificate
     public static async Task RequireValidAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var files = new HostCertificates(new(now, TimeSpan.Zero), HostCertificates.PlaceOf(session, topology, member));
+        var files = new HostCertificates(new(now, TimeSpan.Zero), HostCertificates.TemplateFor(session, topology, member));
         ObservedCertificates seen = await files.OfMemberAsync(session, cancellationToken);
-        EtcdFoundCertificate peer = seen.Rows.First(row => row.Name == KubeadmCertificates.PeerName);
+        EtcdCertificateStatus peer = seen.Rows.First(row => row.Name == KubeadmCertificates.PeerName);
         if (peer.NotAfter < now)
         {
             throw new EtcdCertificateException(

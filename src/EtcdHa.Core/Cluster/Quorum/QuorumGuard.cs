@@ -21,10 +21,10 @@ internal sealed class QuorumGuard(
     private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
 
     // A longer wait gets a warning, because the command would seem to hang.
-    private static readonly TimeSpan SilentTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
-    private readonly HealthReasons _reasons = new(hosts);
+    private readonly UnhealthyReasons _reasons = new(hosts);
     private ClusterView? _lost;
 
     /// <summary>The crash back-off handler, for callers that keep waiting for a member after <see cref="WaitForRecoveryAsync"/>.</summary>
@@ -51,7 +51,7 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>Refuses a disruption that no waiting could make safe. It does not replace the check just before the disruption.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>; nothing was changed.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
     public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
         => RequirePossibleAsync([disruption], cancellationToken);
 
@@ -65,7 +65,7 @@ internal sealed class QuorumGuard(
     /// </summary>
     /// <param name="members">The members that will be changed.</param>
     /// <exception cref="EtcdLockException">Another run has locked one of the hosts; nothing was changed.</exception>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: too few hosts are reachable.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: too few hosts are reachable.</exception>
     public async Task LockAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         int all = topology.Members.Count;
@@ -75,7 +75,7 @@ internal sealed class QuorumGuard(
             string names = string.Join(", ", members.Select(m => m.Name));
             string why = $"only {locked} of {all} hosts are reachable over SSH, so another run could be changing the cluster";
             throw new EtcdClusterException(
-                EtcdError.QuorumNotKept, names, why, "Make a majority of the hosts reachable.")
+                EtcdError.QuorumAtRisk, names, why, "Make a majority of the hosts reachable.")
             { Subject = topology };
         }
     }
@@ -129,7 +129,7 @@ internal sealed class QuorumGuard(
             EtcdMember next = left.MinBy(m => view.Find(m) switch
             {
                 // An unhealthy member goes first: disrupting it costs no availability, and may fix it.
-                not { Service: EtcdMemberService.Serving } => 0,
+                not { ServingState: EtcdServingState.Serving } => 0,
                 { IsLeader: true } => 2,
                 _ => 1,
             })!;
@@ -152,7 +152,7 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>Waits until it is safe to stop all the given members at once. The guard does not wait for them to start again.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: stopping the members is not safe; nothing was changed.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: stopping the members is not safe; nothing was changed.</exception>
     public async Task WaitUntilSafeToStopAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         await LockAsync(members, cancellationToken);
@@ -163,9 +163,9 @@ internal sealed class QuorumGuard(
     /// Defragments a member's database, and waits until the member is healthy again, even if defragmentation failed. The member serves no
     /// requests during defragmentation.
     /// </summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: another member is unhealthy; nothing was changed.
-    /// <c>EtcdNotDefragmented</c>.</exception>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: another member is unhealthy; nothing was changed.
+    /// <c>DefragmentationFailed</c>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     /// <returns>The duration of the defragmentation.</returns>
     public async Task<TimeSpan> DefragmentAsync(EtcdMember member, CancellationToken cancellationToken)
     {
@@ -188,8 +188,8 @@ internal sealed class QuorumGuard(
 
         Task AwaitAsync()
         {
-            _observer.Forget();
-            return AwaitServiceAsync(view, member, start, cancellationToken);
+            _observer.Reset();
+            return WaitUntilHealthyAsync(view, member, start, cancellationToken);
         }
     }
 
@@ -199,7 +199,7 @@ internal sealed class QuorumGuard(
     /// </summary>
     /// <param name="step">The effect of the change on the quorum.</param>
     /// <param name="refusal">Called just before the change is sent. Returns an error to abort the change, or null to continue.</param>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>; <c>EtcdMembersNotChanged</c>: etcd refused the change.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; <c>MembershipChangeFailed</c>: etcd refused the change.</exception>
     public async Task<ClusterView> ChangeMembersAsync(
         MemberChange change, Disruption step, CancellationToken cancellationToken,
         Func<ClusterView, EtcdClusterException?>? refusal = null)
@@ -208,7 +208,7 @@ internal sealed class QuorumGuard(
         while (true)
         {
             ClusterView view = await _observer.ObserveAsync([], cancellationToken);
-            if (view.Quorum.IsListKnown && change.IsDone(view.Quorum.Members))
+            if (view.Quorum.IsMemberListKnown && change.IsDone(view.Quorum.Members))
             {
                 return view;
             }
@@ -237,7 +237,7 @@ internal sealed class QuorumGuard(
     /// that is stopped finishes the requests it has accepted, while an etcd that is removed fails them with "raft: stopped", which clients
     /// do not retry. If the removal then fails, the member is started again.</summary>
     /// <param name="id">The member's ID, in hex.</param>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
     public async Task<ClusterView> RemoveAsync(EtcdMember member, string id, CancellationToken cancellationToken)
     {
         (var change, var removal) = (new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, member));
@@ -270,48 +270,48 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>Waits until it is safe to disrupt a member. If the member is the leader, leadership is transferred first.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: the disruption is not safe; nothing was changed.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: the disruption is not safe; nothing was changed.</exception>
     /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>: the peers would reject the restarted member; nothing was
     /// changed.</exception>
-    /// <exception cref="EtcdHostException"><c>HostAuthorityInUse</c>, and the errors of <see cref="RestartRule"/> and
+    /// <exception cref="EtcdHostException"><c>HostCaInUse</c>, and the errors of <see cref="RestartRule"/> and
     /// <see cref="NextStartRule"/>; nothing was changed.</exception>
-    public async Task<DisruptionPermit> BeginDisruptionAsync(DisruptionPermit asked, CancellationToken cancellationToken)
+    public async Task<DisruptionPermit> BeginDisruptionAsync(DisruptionPermit requested, CancellationToken cancellationToken)
     {
-        EtcdMember member = asked.Member;
-        if (asked.KeepsManifest && NextStartRule.Refusal(hosts.NameOf(member), topology, member, asked.Before) is { } danger)
+        EtcdMember member = requested.Member;
+        if (requested.KeepsManifest && NextStartRule.Refusal(hosts.NameOf(member), topology, member, requested.Before) is { } danger)
         {
             throw danger;
         }
 
-        if (_lost is not null && await ServesAgainAsync(member, cancellationToken))
+        if (_lost is not null && await IsNeededForQuorumAsync(member, cancellationToken))
         {
             throw new DisruptionDeferredException();
         }
 
-        if (asked.Change.Step.Effect == StepEffect.RestartsEtcd && _lost is null && !settings.MayLoseQuorum)
+        if (requested.Change.Step.Effect == StepEffect.RestartsEtcd && _lost is null && !settings.MayLoseQuorum)
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             await PeerCertificate.RequireValidAsync(session, topology, member, clock.GetUtcNow(), cancellationToken);
         }
 
-        bool needsKubelet = asked.Change.Step.Effect != StepEffect.RestartsKubelet;
+        bool needsKubelet = requested.Change.Step.Effect != StepEffect.RestartsKubelet;
         var restart = new Disruption(EtcdQuorumStep.Restart, member) { NeedsKubelet = needsKubelet };
         (ClusterView view, EtcdQuorumReason reason) =
-            _lost is { } lost ? (lost, EtcdQuorumReason.QuorumIsLost) : await WaitUntilSafeAsync(restart, cancellationToken);
+            _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
         // A member that accepts this CA's clients already runs with this CA. Only its CA file is wrong, so replacing the file is safe.
-        if (asked.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
-            && !await ServesAsync(member, view, cancellationToken))
+        if (requested.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
+            && !await IsHealthyAsync(member, view, cancellationToken))
         {
-            throw new EtcdHostException(EtcdError.HostAuthorityInUse, hosts.NameOf(member), asked.Change.Path) { Subject = member };
+            throw new EtcdHostException(EtcdError.HostCaInUse, hosts.NameOf(member), requested.Change.Path) { Subject = member };
         }
 
-        string? manifest = asked.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
+        string? manifest = requested.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
             ? Encoding.UTF8.GetString(file.Content.Span) : null;
         EtcdHostException? refusal = manifest is null ? null
-            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, asked.Before, view)
-                ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, asked.Before);
-        return refusal is null ? asked with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
+            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, requested.Before, view)
+                ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, requested.Before);
+        return refusal is null ? requested with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
     }
 
     /// <summary>
@@ -357,11 +357,11 @@ internal sealed class QuorumGuard(
                 await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Restart, member), cancellationToken);
             }
 
-            string? untold = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
+            string? unknown = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
                 : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
-            if (untold is not null)
+            if (unknown is not null)
             {
-                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {untold}. If etcd v2 clients "
+                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {unknown}. If etcd v2 clients "
                     + "ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
             }
         }
@@ -376,14 +376,14 @@ internal sealed class QuorumGuard(
     /// Waits until a disrupted member has recovered: a new etcd process runs if the manifest changed, and every member that was healthy
     /// before is healthy again. If the member does not recover, its old manifest is restored, provided that this is safe for the quorum.
     /// </summary>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>, <c>EtcdOldManifestBack</c>.</exception>
-    /// <exception cref="EtcdClusterException"><c>EtcdMemberListChanged</c>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>, <c>ManifestRolledBack</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
     public async Task WaitForRecoveryAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
         log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
         // Observations from before the disruption must not count toward the stability period after it.
-        _observer.Forget();
+        _observer.Reset();
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
@@ -393,14 +393,14 @@ internal sealed class QuorumGuard(
 
         try
         {
-            if (permit.RestartsEtcd && (permit.CanServe || permit.Before.Own.Count > 0))
+            if (permit.RestartsEtcd && (permit.CanBecomeHealthy || permit.Before.Own.Count > 0))
             {
                 await AwaitRestartAsync(permit.Member, permit.Before, permit.AllowedAt, cancellationToken);
             }
 
-            if (permit.CanServe)
+            if (permit.CanBecomeHealthy)
             {
-                ClusterView view = await AwaitServiceAsync(permit.View!, permit.Member, permit.AllowedAt, cancellationToken);
+                ClusterView view = await WaitUntilHealthyAsync(permit.View!, permit.Member, permit.AllowedAt, cancellationToken);
                 if (permit.RestartsEtcd)
                 {
                     await DataComparison.CheckStartedAsync(health, view, [permit.Member], log.Warning, cancellationToken);
@@ -408,13 +408,13 @@ internal sealed class QuorumGuard(
             }
         }
         catch (EtcdTimeoutException e) when (permit is
-        { Before.Manifest: { } old, Change: { HasOtherBytes: true, Step: FileStep { Effect: StepEffect.RestartsEtcd } manifest } }
-            && permit.View?.Find(permit.Member) is { } was && ClusterView.Works(was))
+        { Before.Manifest: { } old, Change: { ChangesContent: true, Step: FileStep { Effect: StepEffect.RestartsEtcd } manifest } }
+            && permit.View?.Find(permit.Member) is { } was && ClusterView.IsHealthy(was))
         {
-            if (await MayPutBackAsync(permit, old, cancellationToken)
-                && await PutBackAsync(permit, manifest with { Content = Encoding.UTF8.GetBytes(old) }, cancellationToken))
+            if (await CanRollBackAsync(permit, old, cancellationToken)
+                && await RollBackAsync(permit, manifest with { Content = Encoding.UTF8.GetBytes(old) }, cancellationToken))
             {
-                throw new EtcdTimeoutException(e, EtcdError.EtcdOldManifestBack, e.Message) { Subject = permit.Member };
+                throw new EtcdTimeoutException(e, EtcdError.ManifestRolledBack, e.Message) { Subject = permit.Member };
             }
 
             throw;
@@ -425,10 +425,10 @@ internal sealed class QuorumGuard(
     /// Waits until a restarted member's etcd process is running. Without a quorum a member cannot be healthy, so its process must then stay
     /// up for the stability period: an etcd in a crash loop also runs for a moment.
     /// </summary>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     public async Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
-        TimeSpan steady = permit.CanServe ? TimeSpan.Zero : settings.StabilityPeriod;
+        TimeSpan steady = permit.CanBecomeHealthy ? TimeSpan.Zero : settings.StabilityPeriod;
         (EtcdProcess? Process, long Since) seen = (null, 0);
         Poll poll = StartPoll(settings.HealthTimeout + steady);
         while (true)
@@ -443,7 +443,7 @@ internal sealed class QuorumGuard(
             if (poll.IsExpired)
             {
                 string said = await _reasons.LogAsync(topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
-                throw NotBack(permit.Member, settings.HealthTimeout, said.Length > 0 ? said : "the etcd process does not stay running");
+                throw RestartTimedOut(permit.Member, settings.HealthTimeout, said.Length > 0 ? said : "the etcd process does not stay running");
             }
 
             await BackOff.PollAsync(permit.Member, cancellationToken);
@@ -463,7 +463,7 @@ internal sealed class QuorumGuard(
             EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : settings.StabilityPeriod);
             if (decision.IsAllowed)
             {
-                if (decision.Reason != EtcdQuorumReason.OthersServe
+                if (decision.Reason != EtcdQuorumReason.EnoughHealthyMembers
                     || disruption.In(view).FirstOrDefault(m => m.IsLeader) is not { } leader)
                 {
                     return (view, decision.Reason);
@@ -472,24 +472,24 @@ internal sealed class QuorumGuard(
                 if (poll.IsExpired)
                 {
                     throw new EtcdClusterException(
-                        EtcdError.EtcdLeaderNotMoved, leader.Name, "the member became leader again after every transfer")
+                        EtcdError.LeaderTransferFailed, leader.Name, "the member became leader again after every transfer")
                     { Subject = leader };
                 }
 
                 _observer.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken));
                 hasMoved = true;
             }
-            else if (decision.Verdict == EtcdQuorumVerdict.No || poll.IsExpired)
+            else if (decision.Verdict == EtcdQuorumVerdict.Deny || poll.IsExpired)
             {
                 if (!settings.MayLoseQuorum)
                 {
-                    throw NotKept(disruption, decision);
+                    throw QuorumAtRisk(disruption, decision);
                 }
 
                 log.Warning($"{disruption.Names}: {decision.Text}. Continuing because -AllowQuorumLoss was specified.");
                 return (view, decision.Reason);
             }
-            else if (!isReported && poll.Elapsed >= SilentTime)
+            else if (!isReported && poll.Elapsed >= WarnAfter)
             {
                 isReported = true;
                 log.Warning($"{disruption.Names}: waiting up to {settings.HealthTimeout.TotalSeconds:0} s, because {decision.Text}.");
@@ -510,16 +510,16 @@ internal sealed class QuorumGuard(
         foreach (Disruption planned in disruptions)
         {
             Disruption disruption = await DataComparison.WithDivergentMembersAsync(planned, health, view, cancellationToken);
-            if (QuorumRule.Decide(disruption, view, TimeSpan.Zero) is { Verdict: EtcdQuorumVerdict.No } decision)
+            if (QuorumRule.Decide(disruption, view, TimeSpan.Zero) is { Verdict: EtcdQuorumVerdict.Deny } decision)
             {
-                throw NotKept(disruption, decision);
+                throw QuorumAtRisk(disruption, decision);
             }
         }
     }
 
     private async Task<bool> StopBeforeRemovalAsync(EtcdMember member, string id, Disruption removal, CancellationToken cancellationToken)
     {
-        if ((await _observer.ObserveAsync([], cancellationToken)).Find(member) is not { Service: EtcdMemberService.Serving } found
+        if ((await _observer.ObserveAsync([], cancellationToken)).Find(member) is not { ServingState: EtcdServingState.Serving } found
             || found.Id != id)
         {
             return false;
@@ -538,7 +538,7 @@ internal sealed class QuorumGuard(
                 return true;
             }
         }
-        catch (EtcdHaException e) when (e.Id is EtcdError.PeerCertificateExpired or EtcdError.EtcdStillRuns)
+        catch (EtcdHaException e) when (e.Id is EtcdError.PeerCertificateExpired or EtcdError.EtcdStopTimeout)
         {
             reason = " " + e.Message;
         }
@@ -554,7 +554,7 @@ internal sealed class QuorumGuard(
 
     // Wake up as soon as the stability period ends.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
-        => settings.StabilityPeriod - view.SteadyFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
+        => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
     // A quorum loss counts only if it persists, because an election takes a second or two. IsLost bounds this wait.
     private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
@@ -564,7 +564,7 @@ internal sealed class QuorumGuard(
             cancellationToken);
 
     // Observe repeatedly, because a busy member may miss a single health check.
-    private async Task<bool> ServesAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
+    private async Task<bool> IsHealthyAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
     {
         Poll poll = StartPoll(settings.StabilityPeriod);
         while (!Works() && await poll.NextAsync(cancellationToken))
@@ -574,15 +574,15 @@ internal sealed class QuorumGuard(
 
         return Works();
 
-        bool Works() => view.Find(member) is { } found && ClusterView.Works(found);
+        bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
     // Members are changed in parallel while the quorum is lost. Once the quorum returns, any member that may be healthy is needed for it.
     // All members call this concurrently, so each call uses its own observer.
-    private async Task<bool> ServesAgainAsync(EtcdMember member, CancellationToken cancellationToken)
+    private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
-        return now.Quorum.HasQuorum == true && now.Find(member) is not { Service: EtcdMemberService.NotServing };
+        return now.Quorum.HasQuorum == true && now.Find(member) is not { ServingState: EtcdServingState.NotServing };
     }
 
     private bool IsLost(ClusterView view) => view.IsQuorumLost(settings.StabilityPeriod) || view.IsNothingRunning;
@@ -597,7 +597,7 @@ internal sealed class QuorumGuard(
                 string said = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
                 string why = now.Own.Count > 0 ? "the kubelet did not restart etcd"
                     : said.Length > 0 ? said : "the kubelet did not start etcd";
-                throw NotBack(member, settings.RestartTimeout, why);
+                throw RestartTimedOut(member, settings.RestartTimeout, why);
             }
 
             await BackOff.PollAsync(member, cancellationToken);
@@ -605,20 +605,20 @@ internal sealed class QuorumGuard(
         }
     }
 
-    private static EtcdClusterException NotKept(Disruption disruption, EtcdQuorumDecision decision)
-        => new(EtcdError.QuorumNotKept, disruption.Names, decision.Text, decision.Remedy) { Subject = decision };
+    private static EtcdClusterException QuorumAtRisk(Disruption disruption, EtcdQuorumDecision decision)
+        => new(EtcdError.QuorumAtRisk, disruption.Names, decision.Text, decision.Remedy) { Subject = decision };
 
-    private static EtcdTimeoutException NotBack(EtcdMember member, TimeSpan limit, string why)
-        => new(EtcdError.EtcdNotBack, member.Name, limit.TotalSeconds, why) { Subject = member };
+    private static EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
+        => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why) { Subject = member };
 
     // The cluster must stay healthy for the whole stability period. A bad manifest may fail only at the first write, and a restarted
     // kubelet stops pods that have no manifest a few seconds after its start.
-    private async Task<ClusterView> AwaitServiceAsync(
+    private async Task<ClusterView> WaitUntilHealthyAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
         TimeSpan steady = isOldManifest ? TimeSpan.Zero : settings.StabilityPeriod;
         HashSet<string> served =
-            [.. before.Quorum.Members.Where(m => m.Service == EtcdMemberService.Serving).Select(m => m.Name)];
+            [.. before.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Name)];
         Poll poll = StartPoll(settings.HealthTimeout + steady);
         while (true)
         {
@@ -626,17 +626,17 @@ internal sealed class QuorumGuard(
             RequireSameMembers(before.Quorum, now.Quorum, member);
             EtcdQuorumMember[] missing =
             [
-                .. now.Quorum.Members.Where(m => !ClusterView.Works(m)
+                .. now.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)
                     && (m.Member?.Name == member.Name || served.Contains(m.Name))),
             ];
             string raised = isOldManifest ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
             if (raised.Length > 0)
             {
                 string why = $"etcd raised the alarm {raised}, which stays active until you run Clear-EtcdAlarm";
-                throw NotBack(member, poll.Elapsed, why);
+                throw RestartTimedOut(member, poll.Elapsed, why);
             }
 
-            if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.SteadyFor >= steady)
+            if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.StableFor >= steady)
             {
                 return now;
             }
@@ -646,7 +646,7 @@ internal sealed class QuorumGuard(
                 IEnumerable<EtcdEndpointHealth> rows = missing.Select(m => m.Health).OfType<EtcdEndpointHealth>();
                 string why = missing.Length == 0 ? "the leader keeps changing"
                     : await _reasons.OfAsync(topology, rows, cancellationToken, clock.GetElapsedTime(changedAt));
-                throw NotBack(member, settings.HealthTimeout, why);
+                throw RestartTimedOut(member, settings.HealthTimeout, why);
             }
 
             if (missing.Any(m => m.Member?.Name == member.Name))
@@ -661,9 +661,9 @@ internal sealed class QuorumGuard(
     // A member that has left the member list is not reported as unhealthy, so the health check alone would miss the loss.
     private static void RequireSameMembers(EtcdQuorum before, EtcdQuorum now, EtcdMember member)
     {
-        if (before.IsListKnown && now.IsListKnown && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
+        if (before.IsMemberListKnown && now.IsMemberListKnown && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
         {
-            throw new EtcdClusterException(EtcdError.EtcdMemberListChanged, member.Name, List(before), List(now)) { Subject = now };
+            throw new EtcdClusterException(EtcdError.MemberListChanged, member.Name, List(before), List(now)) { Subject = now };
         }
 
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
@@ -671,7 +671,7 @@ internal sealed class QuorumGuard(
 
     // A rollback is unsafe if another member is the unhealthy one, because the quorum may then depend on the changed member. It is also
     // impossible if the cluster version is a newer minor version than the old manifest's.
-    private async Task<bool> MayPutBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
+    private async Task<bool> CanRollBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = permit.Member;
         if (permit.Before.ForcesNewCluster)
@@ -692,12 +692,12 @@ internal sealed class QuorumGuard(
                 return true;
             }
 
-            if (now.Find(member) is { } own && ClusterView.Works(own) && now.Quorum.Members.Any(m => m != own && !ClusterView.Works(m)))
+            if (now.Find(member) is { } own && ClusterView.IsHealthy(own) && now.Quorum.Members.Any(m => m != own && !ClusterView.IsHealthy(m)))
             {
                 return false;
             }
 
-            bool mayServe = now.Quorum.HasQuorum == true && now.Find(member) is not { Service: EtcdMemberService.NotServing };
+            bool mayServe = now.Quorum.HasQuorum == true && now.Find(member) is not { ServingState: EtcdServingState.NotServing };
             if (!mayServe || settings.MayLoseQuorum || QuorumRule.Decide(restart, now, TimeSpan.Zero).IsAllowed)
             {
                 string? version = now.Endpoint is { } endpoint
@@ -709,7 +709,7 @@ internal sealed class QuorumGuard(
         return false;
     }
 
-    private async Task<bool> PutBackAsync(DisruptionPermit permit, FileStep manifest, CancellationToken cancellationToken)
+    private async Task<bool> RollBackAsync(DisruptionPermit permit, FileStep manifest, CancellationToken cancellationToken)
     {
         log.Warning($"{permit.Member}: etcd did not become healthy. Rolling back to the old manifest.");
         HostEtcd failed = await ObserveHostAsync(permit.Member, cancellationToken);
@@ -721,7 +721,7 @@ internal sealed class QuorumGuard(
         try
         {
             await AwaitRestartAsync(permit.Member, failed, changedAt, cancellationToken);
-            await AwaitServiceAsync(permit.View!, permit.Member, changedAt, cancellationToken, isOldManifest: true);
+            await WaitUntilHealthyAsync(permit.View!, permit.Member, changedAt, cancellationToken, isOldManifest: true);
             return true;
         }
         catch (EtcdTimeoutException)

@@ -29,7 +29,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
     public IEnumerable<HostQuery> Queries => [_etcd];
 
     // If this first result shows that the host may have an etcd, the host is queried again just before the change.
-    public void Saw(HostAnswer answer) => _seen = answer.Of(_etcd);
+    public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
@@ -40,7 +40,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
             Require(NextStartRule.Refusal);
         }
 
-        if (_seen?.IsNone != true && changes.Where(Disrupts).MaxBy(c => c.Step.Effect) is { } change)
+        if (_seen?.IsEmpty != true && changes.Where(Disrupts).MaxBy(c => c.Step.Effect) is { } change)
         {
             HostEtcd host = await session.QueryAsync(_etcd, cancellationToken);
             HasStartedOnData |= change.Step.Effect == StepEffect.RestartsEtcd
@@ -87,7 +87,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
     {
         StepEffect.None => false,
         StepEffect.RestartsKubelet => change.Change != EtcdChange.Unchanged,
-        StepEffect.RestartsEtcd => change.HasOtherBytes,
-        _ => change.HasOtherBytes && !change.Difference.HasFlag(StepDifference.Absent),
+        StepEffect.RestartsEtcd => change.ChangesContent,
+        _ => change.ChangesContent && !change.Difference.HasFlag(StepDifference.Absent),
     };
 }

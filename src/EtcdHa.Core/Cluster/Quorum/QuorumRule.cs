@@ -11,16 +11,16 @@ internal static class QuorumRule
     /// <summary>
     /// The stability period between two disruptions. etcd also counts a peer as connected only after this time (HealthInterval).
     /// </summary>
-    public static readonly TimeSpan Steady = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan StabilityPeriod = TimeSpan.FromSeconds(5);
 
-    private const string AskAgain = "Make the members reachable on their client port or over SSH, or pass the cluster's staging folder "
+    private const string UnreachableRemedy = "Make the members reachable on their client port or over SSH, or pass the cluster's staging folder "
         + "with -StagingPath. Then run the command again. The quorum may depend on a member that cannot be queried.";
 
-    /// <param name="steady">How long the cluster must have been stable; <see cref="Steady"/> by default.</param>
+    /// <param name="steady">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
     public static EtcdQuorumDecision Decide(Disruption disruption, ClusterView view, TimeSpan? steady = null)
     {
         Numbers numbers = Count(disruption, view);
-        Evaluation evaluation = Evaluate(disruption, view, numbers, steady ?? Steady);
+        Evaluation evaluation = Evaluate(disruption, view, numbers, steady ?? StabilityPeriod);
         return new EtcdQuorumDecision
         {
             Topology = view.Quorum.Topology,
@@ -30,7 +30,7 @@ internal static class QuorumRule
             Reason = evaluation.Reason,
             Voters = view.Quorum.Voters,
             Serving = view.Quorum.Serving,
-            Staying = numbers.Staying,
+            Remaining = numbers.Staying,
             Quorum = numbers.Quorum,
             Text = evaluation.Text,
             Remedy = evaluation.Remedy,
@@ -45,72 +45,72 @@ internal static class QuorumRule
         => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data } host
             && NextStartRule.Refusal(member.Name, view.Quorum.Topology, member, host) is null
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
-            && Decide(new Disruption(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == OthersServe;
+            && Decide(new Disruption(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
 
     // The first matching condition decides.
     private static Evaluation Evaluate(Disruption disruption, ClusterView view, Numbers numbers, TimeSpan steady)
     {
         EtcdQuorum cluster = view.Quorum;
         EtcdQuorumMember[] missing =
-            [.. cluster.Members.Where(m => !ClusterView.Works(m) && (!m.IsLearner || disruption.Step == EtcdQuorumStep.Promote))];
+            [.. cluster.Members.Where(m => !ClusterView.IsHealthy(m) && (!m.IsLearner || disruption.Step == EtcdQuorumStep.Promote))];
         string why = string.Join("; ", missing.Select(m => $"{m.Name}: {m.Reason}"));
         string bringUp = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first"
             + (disruption.Step == EtcdQuorumStep.Add ? ", or remove it (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
         bool isTooFew = numbers.Staying < numbers.Quorum;
         return disruption.Step == EtcdQuorumStep.Defragment && cluster.HasQuorum != true
-                ? Wait(TooFewOthers, $"{numbers}: {why}", bringUp)
-            : view.IsNothingRunning ? Go(NothingRuns, "etcd is not running on any host")
+                ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", bringUp)
+            : view.IsNothingRunning ? Allow(ClusterNotRunning, "etcd is not running on any host")
             : OfHosts(disruption, view) is { } host ? host
             : view.IsQuorumLost(steady)
-                ? Go(QuorumIsLost, $"{numbers}; the quorum is already lost, so this step cannot reduce availability")
+                ? Allow(QuorumAlreadyLost, $"{numbers}; the quorum is already lost, so this step cannot reduce availability")
             : cluster.HasQuorum == false
-                ? Wait(NotSteady, $"{numbers}; the cluster is not responding, possibly only temporarily", bringUp)
-            : !cluster.IsListKnown ? Wait(MembersUnknown, $"no member returned the member list ({why})", AskAgain)
-            : disruption.TakesAway && disruption.Members.All(m => view.Find(m) is not { IsLearner: false })
-                ? Go(DoesNotVote, $"{disruption.Names} is not a voter")
+                ? Wait(NotStable, $"{numbers}; the cluster is not responding, possibly only temporarily", bringUp)
+            : !cluster.IsMemberListKnown ? Wait(MembersUnknown, $"no member returned the member list ({why})", UnreachableRemedy)
+            : disruption.MakesUnavailable && disruption.Members.All(m => view.Find(m) is not { IsLearner: false })
+                ? Allow(NonVotingMember, $"{disruption.Names} is not a voter")
             : view.IsCorrupt && !IsRemovalOfCorruptMember(disruption, view) && !IsStart(disruption, view)
-                ? No(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
+                ? Deny(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
                     "Run Compare-EtcdData to find the corrupt member, and Repair-EtcdMember to replace its data. Taking down a good member "
                     + "could leave the corrupt member in charge. If all members have the same data, run Clear-EtcdAlarm.")
             : isTooFew && missing.Length == 0
-                ? No(TooFewOthers, $"{numbers}", "To accept the outage, for example in a single-member cluster, use -AllowQuorumLoss.")
-            : isTooFew && cluster.Unknown > 0 ? Wait(StateUnknown, $"{numbers}: {why}", AskAgain)
-            : isTooFew ? Wait(TooFewOthers, $"{numbers}: {why}", bringUp)
+                ? Deny(TooFewHealthyMembers, $"{numbers}", "To accept the outage, for example in a single-member cluster, use -AllowQuorumLoss.")
+            : isTooFew && cluster.Unknown > 0 ? Wait(StateUnknown, $"{numbers}: {why}", UnreachableRemedy)
+            : isTooFew ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", bringUp)
             : view.Leader is null
-                ? Wait(NoSteadyLeader, "the members do not agree on a leader",
+                ? Wait(NoStableLeader, "the members do not agree on a leader",
                     "Run Test-EtcdClusterHealth. Frequent leader changes indicate a slow disk or network.")
-            : view.SteadyFor < steady
-                ? Wait(NotSteady, string.Create(
+            : view.StableFor < steady
+                ? Wait(NotStable, string.Create(
                     CultureInfo.InvariantCulture,
-                    $"the cluster has been stable for {view.SteadyFor.TotalSeconds:0} s of the required {steady.TotalSeconds:0} s"), "")
-            : Go(OthersServe, $"{numbers}");
+                    $"the cluster has been stable for {view.StableFor.TotalSeconds:0} s of the required {steady.TotalSeconds:0} s"), "")
+            : Allow(EnoughHealthyMembers, $"{numbers}");
     }
 
     private static bool IsStart(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Restart
-        && disruption.In(view).All(m => m.Service == EtcdMemberService.NotServing);
+        && disruption.In(view).All(m => m.ServingState == EtcdServingState.NotServing);
 
     // A healthy member may be removed only if its data diverges. The good members are needed to identify the corrupt copy.
     private static bool IsRemovalOfCorruptMember(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Remove
-        && disruption.In(view).Where(m => m is { Service: EtcdMemberService.Serving, Member: not null })
+        && disruption.In(view).Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
             .All(m => disruption.DivergentMembers?.Contains(m.Name) == true);
 
-    private static Evaluation Go(EtcdQuorumReason reason, string text) => new(EtcdQuorumVerdict.Go, reason, text, "");
+    private static Evaluation Allow(EtcdQuorumReason reason, string text) => new(EtcdQuorumVerdict.Allow, reason, text, "");
 
     private static Evaluation Wait(EtcdQuorumReason reason, string text, string remedy)
         => new(EtcdQuorumVerdict.Wait, reason, text, remedy);
 
-    private static Evaluation No(EtcdQuorumReason reason, string text, string remedy) => new(EtcdQuorumVerdict.No, reason, text, remedy);
+    private static Evaluation Deny(EtcdQuorumReason reason, string text, string remedy) => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
 
     // A kubelet that is not running cannot stop or start a pod. With several etcd processes on a host, it is unclear which one a manifest
     // change would stop.
     private static Evaluation? OfHosts(Disruption disruption, ClusterView view) => disruption.Members
-        .Where(m => disruption.TakesAway && view.Hosts.ContainsKey(m.Name))
+        .Where(m => disruption.MakesUnavailable && view.Hosts.ContainsKey(m.Name))
         .Select(m => (m.Name, Host: view.Hosts[m.Name]))
         .Select(m => disruption.NeedsKubelet && !m.Host.IsKubeletRunning
                 ? Wait(KubeletDown, $"{m.Name}: the kubelet is not running, so etcd's static pod cannot be stopped or started",
                     "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.")
             : m.Host.All.Count > 1
-                ? Wait(SeveralEtcds, $"{m.Name}: {m.Host.All.Count} etcd processes run on the host: {string.Join("; ", m.Host.All)}",
+                ? Wait(MultipleEtcdProcesses, $"{m.Name}: {m.Host.All.Count} etcd processes run on the host: {string.Join("; ", m.Host.All)}",
                     "Stop the etcd process that does not belong on the host, and disable whatever starts it.")
             : null)
         .FirstOrDefault(evaluation => evaluation is not null);
@@ -120,7 +120,7 @@ internal static class QuorumRule
         EtcdQuorum cluster = view.Quorum;
         int voters = cluster.Voters;
         EtcdQuorumMember[] touched = [.. disruption.In(view).Where(m => !m.IsLearner)];
-        int staying = cluster.Serving - touched.Count(m => m.Service == EtcdMemberService.Serving);
+        int staying = cluster.Serving - touched.Count(m => m.ServingState == EtcdServingState.Serving);
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
         return disruption.Step switch
         {
@@ -130,7 +130,7 @@ internal static class QuorumRule
             EtcdQuorumStep.Remove => new(disruption, staying, Math.Max(1, voters - touched.Length)),
 
             // A promoted learner raises the quorum even if it is down.
-            EtcdQuorumStep.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.Works), voters + learners.Length),
+            EtcdQuorumStep.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.IsHealthy), voters + learners.Length),
             _ => new(disruption, staying, voters),
         };
     }

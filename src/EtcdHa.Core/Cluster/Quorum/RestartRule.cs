@@ -12,7 +12,7 @@ internal static class RestartRule
     /// <returns>The error that forbids the restart; null if the restart is safe.</returns>
     public static EtcdHostException? Refusal(string hostName, EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
         => IdentityRule.Changes(member, manifest, host, view) is { Count: > 0 } changes
-                ? new(EtcdError.MemberIdentityChanges, hostName, member.Name, string.Join(", ", changes)) { Subject = member }
+                ? new(EtcdError.MemberIdentityConflict, hostName, member.Name, string.Join(", ", changes)) { Subject = member }
             : view is not null && VersionOf(manifest) is { } desired && (host.Manifest is null || VersionOf(host.Manifest) != desired)
                 ? OfVersion(hostName, member, desired, view)
             : null;
@@ -36,12 +36,12 @@ internal static class RestartRule
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)
         {
-            return new(EtcdError.EtcdDowngraded, hostName, $"3.{data}", desired) { Subject = member };
+            return new(EtcdError.DowngradeUnsupported, hostName, $"3.{data}", desired) { Subject = member };
         }
 
         EtcdEndpointHealth oldest = running.MinBy(h => EtcdImage.VersionOf(h.Version!))!;
-        IReadOnlyList<Version> way = EtcdUpgrade.Path(EtcdImage.VersionOf(oldest.Version!) ?? desired, desired);
-        return way.Count == 1 ? null
-            : new(EtcdError.EtcdUpgradeSkips, hostName, oldest.Version, desired, string.Join(", then ", way)) { Subject = member };
+        IReadOnlyList<Version> path = EtcdUpgrade.Path(EtcdImage.VersionOf(oldest.Version!) ?? desired, desired);
+        return path.Count == 1 ? null
+            : new(EtcdError.UpgradeSkipsVersion, hostName, oldest.Version, desired, string.Join(", then ", path)) { Subject = member };
     }
 }

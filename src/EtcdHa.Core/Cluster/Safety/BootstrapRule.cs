@@ -36,7 +36,7 @@ internal static class BootstrapRule
     {
         // A member publishes its client URLs at its first start. A member without client URLs is still being bootstrapped.
         InspectedHost? lost = facts.WithoutData.FirstOrDefault(
-            h => request.IsAimedAt(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
+            h => request.IsTarget(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         return facts.IsBootstrapped && request.Operation is Install && lost is not null
             ? NotMounted([lost])
             ?? new EtcdHostException(EtcdError.MemberDataMissing, lost.HostName, lost.Member.Name) { Subject = lost.Member }

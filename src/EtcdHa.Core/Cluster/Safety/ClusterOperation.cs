@@ -54,5 +54,5 @@ internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<E
     /// <summary>Whether the operator abandons an unfinished CA rotation whose staging folder is lost, and starts a new rotation.</summary>
     public bool MayAbandonRotation { get; init; }
 
-    public bool IsAimedAt(EtcdMember member) => Targets.Any(target => target.Name == member.Name);
+    public bool IsTarget(EtcdMember member) => Targets.Any(target => target.Name == member.Name);
 }

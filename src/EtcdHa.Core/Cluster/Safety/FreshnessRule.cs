@@ -41,7 +41,7 @@ internal static class FreshnessRule
         string[] newer =
         [
             .. Ca(facts, request.Operation), .. Certificates(facts, request.Operation), .. Members(facts, request),
-            .. Decisions(facts, request.Operation),
+            .. ChangedSettings(facts, request.Operation),
         ];
         return newer.Length > 0 ? Stale(facts, string.Join("; ", newer)) : OfVersion(facts, request.Operation);
     }
@@ -87,12 +87,12 @@ internal static class FreshnessRule
             && facts.Staged.Leaves.TryGetValue((host.Member.Name, name), out PlacedCertificate? staged)
             && placed.Supersedes(staged, host.Ca!, facts.Topology.CertificateValidity, facts.Now)
             && (!issuesNewOnes || placed.Document!.KeyAlgorithm != staged.Document!.KeyAlgorithm
-                || CertificateChecks.Surplus(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
+                || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
     // A setting that differs from the staged topology is an edit that the operator wants to apply. A setting that equals the staged
     // topology was already applied, so a host with a different value has been changed since.
-    private static IEnumerable<string> Decisions(ClusterFacts facts, ClusterOperation operation)
+    private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
         EtcdTopology? applied = facts.Staged.Topology;
@@ -104,12 +104,12 @@ internal static class FreshnessRule
         }
 
         if (operation is not RemoveMember && topology.CaKeyHost == applied.CaKeyHost && facts.Staged.HasCaKey
-            && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, Decisions.HasCaKey: false }))
+            && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, AppliedSettings.HasCaKey: false }))
         {
             yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -ReplaceCa copies it there again)";
         }
 
-        EtcdBackupScheduleSettings[] timers = [.. facts.Members.Select(h => h.Decisions.Schedule).OfType<EtcdBackupScheduleSettings>()];
+        EtcdBackupScheduleSettings[] timers = [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
         if (operation is not (CopyFiles or RotateCa) && topology.BackupSchedule is { } schedule && schedule == applied.BackupSchedule
             && timers.Length > 0 && !timers.Contains(schedule))
         {
@@ -123,7 +123,7 @@ internal static class FreshnessRule
 
         // These commands compare the peer URLs themselves, because they also finish their own interrupted runs.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
-            .Where(m => request.Operation is not ChangeMember || !request.IsAimedAt(m)).Select(m => Renamed(facts, m)).OfType<string>(),
+            .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
         // These commands write nothing that names the members. Only their targets must be where the topology says.
         Operate or Stop or UninstallCluster or ConfigureKubelet

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal static class HostIdentityRule
 {
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
-        => facts.Hosts.Where(h => request.IsAimedAt(h.Member)).Select(h => OfTarget(facts, request.Operation, h))
+        => facts.Hosts.Where(h => request.IsTarget(h.Member)).Select(h => OfTarget(facts, request.Operation, h))
             .FirstOrDefault(refusal => refusal is not null);
 
     /// <summary>Returns the error for a host that belongs to another cluster; null for any other host.</summary>

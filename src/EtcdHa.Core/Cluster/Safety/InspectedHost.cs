@@ -13,10 +13,10 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <param name="Certificates">The CA file and the leaf certificates, by kubeadm's base name.</param>
 /// <param name="Operations">For each unfinished operation that the host has a record of, the command that finishes it.</param>
 internal sealed partial record InspectedHost(
-    EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreMark? Restore,
+    EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreRecord? Restore,
     IReadOnlyDictionary<OperationKind, string> Operations)
 {
-    public AppliedDecisions Decisions { get; init; } = AppliedDecisions.None;
+    public AppliedSettings AppliedSettings { get; init; } = AppliedSettings.None;
 
     /// <summary>The text of the host's kubeadmcfg.yaml; null if it has none.</summary>
     public string? KubeadmConfig { get; init; }
@@ -47,17 +47,17 @@ internal sealed partial record InspectedHost(
     public static HostQuery<InspectedHost> Query(EtcdTopology topology, EtcdMember member)
     {
         HostQuery<HostEtcd> etcd = HostEtcd.Query(topology, member);
-        HostQuery<RestoreMark?> restore = RestoreMark.Query(topology);
+        HostQuery<RestoreRecord?> restore = RestoreRecord.Query(topology);
         HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> certificates = PlacedCertificate.Query(
             topology.CertificatesDirectory, KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName));
-        HostQuery<AppliedDecisions> decisions = AppliedDecisions.Query(topology);
+        HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
         return new("", Read) { Needs = [etcd, certificates, restore, OperationRecord.Query, decisions, texts] };
 
         InspectedHost Read(HostAnswer answer)
             => new(member, answer.Host, answer.Of(etcd), answer.Of(certificates), answer.Of(restore), answer.Of(OperationRecord.Query))
             {
-                Decisions = answer.Of(decisions),
+                AppliedSettings = answer.Of(decisions),
                 KubeadmConfig = answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath),
             };
     }

@@ -32,7 +32,7 @@ internal static class SafetyRules
             ClusterOperation.ScheduleBackups => NextStartRule.DataElsewhere,
             _ => null,
         };
-        return facts.Hosts.Where(h => request.IsAimedAt(h.Member)).Select(h => check?.Invoke(h.HostName, facts.Topology, h.Member, h.Etcd))
+        return facts.Hosts.Where(h => request.IsTarget(h.Member)).Select(h => check?.Invoke(h.HostName, facts.Topology, h.Member, h.Etcd))
             .FirstOrDefault(refusal => refusal is not null);
     }
 }

@@ -91,7 +91,7 @@ internal static class UnfinishedRule
 
         // etcd raises the cluster version when the last member with the old version leaves. There is no rollback after that.
         Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
-        bool keepsRollback = facts.Members.Any(h => !request.IsAimedAt(h.Member) && h.Version is { } version && version != desired);
+        bool keepsRollback = facts.Members.Any(h => !request.IsTarget(h.Member) && h.Version is { } version && version != desired);
         return keepsRollback || request.MayFinishUpgrade ? null
             : Unfinished(facts, "upgrade", $"{finish} (or, if the member is lost, this command with -FinishUpgrade)", "Update-EtcdCluster -Undo");
     }
@@ -121,7 +121,7 @@ internal static class UnfinishedRule
     private static string? Recorded(ClusterFacts facts, OperationKind kind)
         => facts.Members.Select(h => h.Operations.GetValueOrDefault(kind)).FirstOrDefault(command => command is not null);
 
-    private static string ClusterIdOf(EtcdTopology topology, RestoreMark mark)
+    private static string ClusterIdOf(EtcdTopology topology, RestoreRecord mark)
         => EtcdIds.Hex(EtcdIds.ClusterId(topology with { InitialClusterToken = mark.Token, ClusterId = null }));
 
     private static EtcdClusterException Unfinished(ClusterFacts facts, string operation, string finish, string undo)

@@ -22,7 +22,7 @@ internal static class ExternalConfigWriter
 
     /// <summary>Validates the values and returns the document. No file is written.</summary>
     /// <param name="apiVersion">v1beta3 or v1beta4, or null for the newest version that the control plane's kubeadm supports.</param>
-    /// <exception cref="EtcdTopologyException"><c>ExternalConfigApiVersion</c>: the API version is older than v1beta3. Also
+    /// <exception cref="EtcdTopologyException"><c>ExternalConfigApiVersionUnsupported</c>: the API version is older than v1beta3. Also
     /// <c>KubernetesVersion…</c>, <c>KubeadmApiVersion…</c> and <c>Path…</c>.</exception>
     public static EtcdExternalConfig Write(
         EtcdTopology topology, string kubernetesVersion, string? apiVersion, string caFile, string certFile, string keyFile)
@@ -30,10 +30,10 @@ internal static class ExternalConfigWriter
         var version = KubernetesVersion.Parse(kubernetesVersion);
         KubernetesRelease release = KubernetesReleases.Find(version, topology.ImageTag);
         string api = apiVersion ?? release.ApiVersions[^1];
-        KubeadmApiVersions.RequireReadable(api, release);
+        KubeadmApiVersions.RequireSupported(api, release);
         if (api is not ("v1beta3" or "v1beta4"))
         {
-            throw new EtcdTopologyException(EtcdError.ExternalConfigApiVersion, api, release);
+            throw new EtcdTopologyException(EtcdError.ExternalConfigApiVersionUnsupported, api, release);
         }
 
         var config = new EtcdExternalConfig

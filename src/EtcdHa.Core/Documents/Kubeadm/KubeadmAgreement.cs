@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>Checks that the members' kubeadm files agree on every cluster-wide setting. An omitted value is equal to its default.</summary>
-internal static class KubeadmAgreement
+internal static class KubeadmConfigConsistency
 {
     /// <summary>Throws on the first setting that differs. The error names both files.</summary>
     /// <param name="isVersionGiven">Whether the caller specified a Kubernetes version. If so, the versions in the files are not
@@ -13,7 +13,7 @@ internal static class KubeadmAgreement
     public static void Check(IReadOnlyList<KubeadmConfigFile> files, IReadOnlyList<KubeadmMember> members, bool isVersionGiven)
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
-        IReadOnlyList<(string Name, MemberUrl Url)> all = Longest(members);
+        IReadOnlyList<(string Name, MemberUrl Url)> all = LongestMemberList(members);
         (string What, Func<int, string?> Value)[] common =
         [
             ("apiVersion", i => files[i].Config.ApiVersion),
@@ -40,7 +40,7 @@ internal static class KubeadmAgreement
             if (other > 0)
             {
                 throw new EtcdTopologyException(
-                    EtcdError.KubeadmConfigContradiction, files[0].Source, files[other].Source, what, Shown(value(0)), Shown(value(other)))
+                    EtcdError.KubeadmConfigConflict, files[0].Source, files[other].Source, what, Display(value(0)), Display(value(other)))
                 {
                     Subject = files[other].Source,
                 };
@@ -52,11 +52,11 @@ internal static class KubeadmAgreement
     /// Returns the longest <c>initial-cluster</c> list. If members were added one at a time, each file lists one more member than the
     /// previous file.
     /// </summary>
-    public static IReadOnlyList<(string Name, MemberUrl Url)> Longest(IEnumerable<KubeadmMember> members)
+    public static IReadOnlyList<(string Name, MemberUrl Url)> LongestMemberList(IEnumerable<KubeadmMember> members)
         => members.Select(m => m.Cluster).MaxBy(cluster => cluster.Count)!;
 
     private static string? Version(string? text)
         => KubernetesVersion.TryParse(text, out KubernetesVersion version) ? version.ToString() : text;
 
-    private static string Shown(string? value) => string.IsNullOrEmpty(value) ? "nothing" : $"'{value}'";
+    private static string Display(string? value) => string.IsNullOrEmpty(value) ? "nothing" : $"'{value}'";
 }

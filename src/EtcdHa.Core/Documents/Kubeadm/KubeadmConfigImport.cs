@@ -26,10 +26,10 @@ internal static partial class KubeadmConfigImport
         ValidatedTopology validated = Join(read, members, kubernetesVersion, warnings);
         foreach (KubeadmMember member in members)
         {
-            member.CheckSame(validated.Topology, warnings);
+            member.CheckMatchesTopology(validated.Topology, warnings);
         }
 
-        WarnOfGuesses(read, members, validated.Topology, warnings);
+        WarnAboutAssumptions(read, members, validated.Topology, warnings);
         return validated with { Warnings = [.. warnings, .. validated.Warnings] };
     }
 
@@ -44,8 +44,8 @@ internal static partial class KubeadmConfigImport
     private static ValidatedTopology Join(
         IReadOnlyList<KubeadmConfigFile> files, KubeadmMember[] members, string? kubernetesVersion, List<string> warnings)
     {
-        RefuseSameMember(members);
-        KubeadmAgreement.Check(files, members, isVersionGiven: kubernetesVersion is not null);
+        RejectDuplicateMembers(members);
+        KubeadmConfigConsistency.Check(files, members, isVersionGiven: kubernetesVersion is not null);
         return TopologyRules.Validate(Members(members, Settings(files[0], kubernetesVersion, warnings)));
     }
 
@@ -73,7 +73,7 @@ internal static partial class KubeadmConfigImport
     private static string? Release(KubeadmConfigFile file, List<string> warnings)
     {
         string? version = file.Config.KubernetesVersion;
-        if (VendorsVersion().Match(version ?? "") is not { Success: true } match)
+        if (VendorVersion().Match(version ?? "") is not { Success: true } match)
         {
             // kubeadm also accepts labels such as stable or latest-1. Ignore them, because their meaning changes over time.
             return KubernetesVersion.TryParse(version, out _) ? version : null;
@@ -103,7 +103,7 @@ internal static partial class KubeadmConfigImport
     private static EtcdTopology Members(KubeadmMember[] members, EtcdTopology settings)
     {
         KubeadmMember first = members[0];
-        IReadOnlyList<(string Name, MemberUrl Url)> cluster = KubeadmAgreement.Longest(members);
+        IReadOnlyList<(string Name, MemberUrl Url)> cluster = KubeadmConfigConsistency.LongestMemberList(members);
         HashSet<string> own = [.. first.OwnArguments.Where(first.IsNamedIn).Select(a => a.Name)];
         EtcdTopology topology = settings with
         {
@@ -111,10 +111,10 @@ internal static partial class KubeadmConfigImport
             ClientPort = first.ClientPort,
             MetricsPort = first.Metrics ?? EtcdManifestShape.KubeadmMetricsPort,
             InitialClusterToken = first.Token,
-            ExtraArgs = [.. Alike(members, m => m.OwnArguments, a => a.Name).Where(a => members.Length > 1 || !own.Contains(a.Name))],
-            ExtraEnvs = Alike(members, m => m.ExtraEnvs, e => e.Name),
-            ServerCertSans = CommonEnd(members.Select(m => m.ServerSans)),
-            PeerCertSans = CommonEnd(members.Select(m => m.PeerSans)),
+            ExtraArgs = [.. SharedItems(members, m => m.OwnArguments, a => a.Name).Where(a => members.Length > 1 || !own.Contains(a.Name))],
+            ExtraEnvs = SharedItems(members, m => m.ExtraEnvs, e => e.Name),
+            ServerCertSans = CommonSuffix(members.Select(m => m.ServerSans)),
+            PeerCertSans = CommonSuffix(members.Select(m => m.PeerSans)),
         };
         return topology with
         {
@@ -143,14 +143,14 @@ internal static partial class KubeadmConfigImport
     }
 
     // Returns the items that have the same name and values in every member's file.
-    private static T[] Alike<T>(KubeadmMember[] members, Func<KubeadmMember, IEnumerable<T>> list, Func<T, string> name)
+    private static T[] SharedItems<T>(KubeadmMember[] members, Func<KubeadmMember, IEnumerable<T>> list, Func<T, string> name)
     {
         ILookup<string, T>[] all = [.. members.Select(m => list(m).ToLookup(name))];
         return [.. list(members[0]).Where(item => all.All(l => l[name(item)].SequenceEqual(all[0][name(item)])))];
     }
 
     // Returns the common suffix of the lists. The SANs that all members share come last in each member's list.
-    private static string[] CommonEnd(IEnumerable<IReadOnlyList<string>> lists)
+    private static string[] CommonSuffix(IEnumerable<IReadOnlyList<string>> lists)
     {
         IReadOnlyList<string>[] all = [.. lists];
         int length = all.Length < 2 ? 0 : all.Skip(1).Min(list =>
@@ -158,18 +158,18 @@ internal static partial class KubeadmConfigImport
         return [.. all[0].TakeLast(length)];
     }
 
-    private static void RefuseSameMember(KubeadmMember[] members)
+    private static void RejectDuplicateMembers(KubeadmMember[] members)
     {
         KubeadmMember[]? same = members.GroupBy(m => m.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.ToArray();
         if (same is [{ } one, { } other, ..])
         {
             throw new EtcdTopologyException(
-                EtcdError.KubeadmConfigMemberTwice, one.Name, one.Source, other.Source)
+                EtcdError.KubeadmConfigMemberDuplicate, one.Name, one.Source, other.Source)
             { Subject = other.Source };
         }
     }
 
-    private static void WarnOfGuesses(KubeadmConfigFile[] files, KubeadmMember[] members, EtcdTopology topology, List<string> warnings)
+    private static void WarnAboutAssumptions(KubeadmConfigFile[] files, KubeadmMember[] members, EtcdTopology topology, List<string> warnings)
     {
         foreach (KubeadmConfigFile file in files.Where(f => f.Config.NodeName is null || f.Config.AdvertiseAddress is null))
         {
@@ -189,5 +189,5 @@ internal static partial class KubeadmConfigImport
 
     // Pre-release suffixes (alpha, beta, rc) are not vendor suffixes.
     [GeneratedRegex(@"\A(v?[0-9]+\.[0-9]+\.[0-9]+)(\+|-(?!alpha|beta|rc)).+\z", RegexOptions.CultureInvariant)]
-    private static partial Regex VendorsVersion();
+    private static partial Regex VendorVersion();
 }

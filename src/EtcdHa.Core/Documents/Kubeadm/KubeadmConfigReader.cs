@@ -46,10 +46,10 @@ internal sealed class KubeadmConfigReader
             : null;
         return config with
         {
-            NodeName = NodeName(node is null ? null : Given(node, "name")),
+            NodeName = NodeName(node is null ? null : NonEmptyText(node, "name")),
 
             // kubeadm treats 0.0.0.0 and :: like a missing address and uses the machine's own address.
-            AdvertiseAddress = endpoint is not null && Given(endpoint, "advertiseAddress") is { } address and not ("0.0.0.0" or "::")
+            AdvertiseAddress = endpoint is not null && NonEmptyText(endpoint, "advertiseAddress") is { } address and not ("0.0.0.0" or "::")
                 ? address : null,
             HealthCheckTimeout = timeouts?.Duration("controlPlaneComponentHealthCheck"),
         };
@@ -73,10 +73,10 @@ internal sealed class KubeadmConfigReader
         YamlMapReader? apiServer = Open(cluster, "apiServer", _fields.ApiServer, isV1Beta4 ? "" : "timeoutForControlPlane");
         return Local(cluster, config with
         {
-            KubernetesVersion = Given(cluster, "kubernetesVersion"),
-            CertificatesDirectory = Given(cluster, "certificatesDir"),
-            ClusterImageRepository = Given(cluster, "imageRepository"),
-            EncryptionAlgorithm = isV1Beta4 ? Given(cluster, "encryptionAlgorithm") : null,
+            KubernetesVersion = NonEmptyText(cluster, "kubernetesVersion"),
+            CertificatesDirectory = NonEmptyText(cluster, "certificatesDir"),
+            ClusterImageRepository = NonEmptyText(cluster, "imageRepository"),
+            EncryptionAlgorithm = isV1Beta4 ? NonEmptyText(cluster, "encryptionAlgorithm") : null,
             CertificateValidityPeriod = isV1Beta4 ? cluster.Duration("certificateValidityPeriod") : null,
             CaCertificateValidityPeriod = isV1Beta4 ? cluster.Duration("caCertificateValidityPeriod") : null,
             HealthCheckTimeout = isV1Beta4 ? config.HealthCheckTimeout : apiServer?.Duration("timeoutForControlPlane"),
@@ -98,9 +98,9 @@ internal sealed class KubeadmConfigReader
 
         return config with
         {
-            ImageRepository = Given(local, "imageRepository"),
-            ImageTag = Given(local, "imageTag"),
-            DataDirectory = Given(local, "dataDir"),
+            ImageRepository = NonEmptyText(local, "imageRepository"),
+            ImageTag = NonEmptyText(local, "imageTag"),
+            DataDirectory = NonEmptyText(local, "dataDir"),
             ServerCertSans = local.Texts("serverCertSANs") ?? [],
             PeerCertSans = local.Texts("peerCertSANs") ?? [],
             ExtraArgs = ExtraArgs(local),
@@ -160,14 +160,14 @@ internal sealed class KubeadmConfigReader
         _unused.AddRange(known.Except(["apiVersion", "kind", .. used]).Where(f => map.Find(f) is not null).Select(f => prefix + f));
 
     // kubeadm treats an empty string as not set.
-    private static string? Given(YamlMapReader map, string name) => map.Text(name) is { Length: > 0 } text ? text : null;
+    private static string? NonEmptyText(YamlMapReader map, string name) => map.Text(name) is { Length: > 0 } text ? text : null;
 
     private List<string> Warnings(KubeadmDocuments documents)
     {
-        if (documents.LeftOut.Count > 0)
+        if (documents.IgnoredKinds.Count > 0)
         {
             _warnings.Add(
-                $"{_source}: ignored document kinds that do not affect etcd: {string.Join(", ", documents.LeftOut)}.");
+                $"{_source}: ignored document kinds that do not affect etcd: {string.Join(", ", documents.IgnoredKinds)}.");
         }
 
         if (_unused.Remove("patches"))

@@ -16,7 +16,7 @@ internal static class KubeadmConfigWriter
     /// Returns the file's text (UTF-8, LF line endings). The output is deterministic and omits values that equal kubeadm's defaults.
     /// </summary>
     /// <param name="clusterConfigurationOnly">Whether to omit InitConfiguration, as the kubeadm guide did for v1beta1 and v1beta2.</param>
-    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyRefused</c>: InitConfiguration is required in this API version.
+    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>: InitConfiguration is required in this API version.
     /// <c>KubeadmApiVersion…</c>: kubeadm does not support the API version, or the API version has no field for a topology
     /// setting.</exception>
     public static string Write(EtcdTopology topology, EtcdMember member, bool clusterConfigurationOnly = false)
@@ -40,12 +40,12 @@ internal static class KubeadmConfigWriter
     }
 
     /// <summary>Rejects a file without InitConfiguration in the API versions for which the kubeadm guide always included it.</summary>
-    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyRefused</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>.</exception>
     public static void CheckShape(EtcdTopology topology, bool clusterConfigurationOnly)
     {
         if (clusterConfigurationOnly && KubeadmApiVersions.Of(topology) is not ("v1beta1" or "v1beta2") and string api)
         {
-            throw new EtcdTopologyException(EtcdError.ClusterConfigurationOnlyRefused, api);
+            throw new EtcdTopologyException(EtcdError.ClusterConfigurationOnlyUnsupported, api);
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed record KubeadmDocuments
     public YamlMap? ClusterConfiguration { get; private init; }
 
     /// <summary>The kinds of the documents that do not affect etcd.</summary>
-    public required IReadOnlyList<string> LeftOut { get; init; }
+    public required IReadOnlyList<string> IgnoredKinds { get; init; }
 
     /// <summary>Reads the documents in a file and classifies them by kind.</summary>
     public static KubeadmDocuments Read(string text, string source)
@@ -63,7 +63,7 @@ internal sealed record KubeadmDocuments
             ApiVersion = apiVersion ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigEmpty, source),
             InitConfiguration = found.GetValueOrDefault(Init),
             ClusterConfiguration = found.GetValueOrDefault(Cluster),
-            LeftOut = leftOut,
+            IgnoredKinds = leftOut,
         };
     }
 

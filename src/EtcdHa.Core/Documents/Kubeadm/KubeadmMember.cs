@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 internal sealed class KubeadmMember
 {
     /// <summary>The etcd arguments that are generated from the topology.</summary>
-    private static readonly string[] Made =
+    private static readonly string[] GeneratedArguments =
     [
         "initial-cluster", "initial-cluster-state", MemberArguments.InitialClusterToken, "name", "listen-peer-urls", "listen-client-urls",
         "advertise-client-urls", "initial-advertise-peer-urls",
@@ -18,15 +18,15 @@ internal sealed class KubeadmMember
     public KubeadmMember(KubeadmConfigFile file)
     {
         _file = file;
-        string? repeated = Made.FirstOrDefault(m => file.Config.ExtraArgs.Where(a => a.Name == m).Distinct().Count() > 1);
+        string? repeated = GeneratedArguments.FirstOrDefault(m => file.Config.ExtraArgs.Where(a => a.Name == m).Distinct().Count() > 1);
         if (repeated is not null)
         {
             IEnumerable<string> values = file.Config.ExtraArgs.Where(a => a.Name == repeated).Select(a => a.Value);
-            throw NotTopology(repeated, string.Join(" and ", values), "a single value");
+            throw Unrepresentable(repeated, string.Join(" and ", values), "a single value");
         }
 
         Name = file.Config.NodeName ?? Argument("name") ?? throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberUnnamed, Source);
-        Cluster = Argument("initial-cluster") is string cluster ? ReadCluster(cluster) : [(Name, AloneAt())];
+        Cluster = Argument("initial-cluster") is string cluster ? ReadCluster(cluster) : [(Name, DefaultPeerUrl())];
         if (Cluster.All(m => m.Name != Name))
         {
             string names = string.Join(", ", Cluster.Select(m => m.Name));
@@ -37,11 +37,11 @@ internal sealed class KubeadmMember
         string? advertised = file.Config.AdvertiseAddress is string text ? IpLiteral.Canonical(text) : null;
         if (Url.IsAddress && advertised is not null && advertised != Url.Host)
         {
-            throw NotTopology("advertiseAddress", advertised, Url.Host + ", the host of its peer URL in initial-cluster");
+            throw Unrepresentable("advertiseAddress", advertised, Url.Host + ", the host of its peer URL in initial-cluster");
         }
 
         Address = Url.IsAddress ? Url.Host
-            : advertised ?? throw NotTopology(
+            : advertised ?? throw Unrepresentable(
                 "initial-cluster", Url.ToString(), "an IP address, or a DNS name plus advertiseAddress (etcd binds only to IP addresses)");
 
         Metrics = MetricsPort();
@@ -63,7 +63,7 @@ internal sealed class KubeadmMember
 
     public int ClientPort => Argument("advertise-client-urls") is not string urls ? 2379
         : MemberUrl.Parse(urls) is { Scheme: "https" } url && url.Host == Url.Host ? url.Port
-        : throw NotTopology("advertise-client-urls", urls, $"one https URL of {Url.Host}");
+        : throw Unrepresentable("advertise-client-urls", urls, $"one https URL of {Url.Host}");
 
     /// <summary>The port of the metrics listener on loopback, or null if the file configures a different kind of listener.</summary>
     public int? Metrics { get; }
@@ -72,7 +72,7 @@ internal sealed class KubeadmMember
 
     /// <summary>The arguments that have no corresponding topology field.</summary>
     public IReadOnlyList<EtcdNameValue> OwnArguments =>
-        [.. _file.Config.ExtraArgs.Where(a => !Made.Contains(a.Name) && !(a.Name == EtcdFlags.ListenMetricsUrls && Metrics is not null))];
+        [.. _file.Config.ExtraArgs.Where(a => !GeneratedArguments.Contains(a.Name) && !(a.Name == EtcdFlags.ListenMetricsUrls && Metrics is not null))];
 
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs => _file.Config.ExtraEnvs;
 
@@ -87,28 +87,28 @@ internal sealed class KubeadmMember
     /// Rejects a file whose arguments differ from those that the topology generates for the member. Differences that etcd does not need
     /// produce only a warning.
     /// </summary>
-    public void CheckSame(EtcdTopology topology, List<string> warnings)
+    public void CheckMatchesTopology(EtcdTopology topology, List<string> warnings)
     {
         EtcdMember member = topology.Members.First(m => m.Name == Name);
         IReadOnlyList<EtcdNameValue> desired = MemberArguments.Of(topology, member);
-        foreach (string name in Made.Where(m => m is not ("initial-cluster" or MemberArguments.InitialClusterToken)))
+        foreach (string name in GeneratedArguments.Where(m => m is not ("initial-cluster" or MemberArguments.InitialClusterToken)))
         {
             string expected = desired.First(a => a.Name == name).Value;
             string found = Argument(name) ?? KubeadmDefault(name, member);
             string[] all = [.. found.Split(',', StringSplitOptions.TrimEntries).Select(MemberUrl.Canonical)];
-            if (Surplus(name, all, expected) is { } warning)
+            if (HarmlessDifferenceWarning(name, all, expected) is { } warning)
             {
                 warnings.Add($"{Source}: {name} {warning}");
             }
             else if (all.Any(value => value != expected))
             {
-                throw NotTopology(name, found, expected);
+                throw Unrepresentable(name, found, expected);
             }
         }
     }
 
     // Returns a warning for values that are common in manually built or expanded clusters, but that a topology does not generate.
-    private static string? Surplus(string name, string[] values, string expected) => name switch
+    private static string? HarmlessDifferenceWarning(string name, string[] values, string expected) => name switch
     {
         "initial-cluster-state" when values is ["existing"] => "is existing. etcd uses this setting only on a member's first start.",
         "listen-client-urls" or "listen-peer-urls" when values is [var only]
@@ -140,7 +140,7 @@ internal sealed class KubeadmMember
         [.. sans.Where(s => IpLiteral.Canonical(s) != Address && s != Url.Host).Distinct(StringComparer.Ordinal)];
 
     // kubeadm's default initial-cluster contains only this member.
-    private MemberUrl AloneAt() => _file.Config.AdvertiseAddress is string address
+    private MemberUrl DefaultPeerUrl() => _file.Config.AdvertiseAddress is string address
         ? new("https", IpLiteral.Canonical(address), 2380)
         : throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberUnnamed, Source);
 
@@ -152,14 +152,14 @@ internal sealed class KubeadmMember
                 pair.Length == 2 && pair[0] == pair[0].Trim() && MemberUrl.Parse(pair[1]) is { Scheme: "https" } url
                     && (url.IsAddress || DnsNames.IsSubdomain(url.Host))
                     ? (pair[0], url)
-                    : throw NotTopology("initial-cluster", string.Join('=', pair), "name=https://address-or-name:port")),
+                    : throw Unrepresentable("initial-cluster", string.Join('=', pair), "name=https://address-or-name:port")),
         ];
         string? repeated = members.GroupBy(m => m.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.Key;
-        return repeated is null ? members : throw NotTopology("initial-cluster", $"two URLs for {repeated}", "one URL per member");
+        return repeated is null ? members : throw Unrepresentable("initial-cluster", $"two URLs for {repeated}", "one URL per member");
     }
 
     private string? Argument(string name) => _file.Config.ExtraArgs.LastOrDefault(a => a.Name == name)?.Value;
 
-    private EtcdTopologyException NotTopology(string what, string found, string desired) =>
-        new(EtcdError.KubeadmConfigNotTopology, Source, what, found, desired);
+    private EtcdTopologyException Unrepresentable(string what, string found, string desired) =>
+        new(EtcdError.KubeadmConfigValueUnsupported, Source, what, found, desired);
 }

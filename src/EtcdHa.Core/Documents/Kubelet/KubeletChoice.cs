@@ -3,11 +3,11 @@ namespace EtcdHa.Core.Documents.Kubelet;
 /// <summary>
 /// Chooses a host's kubelet settings from the requested options and the host's facts. Rejects combinations that cannot work.
 /// </summary>
-internal static class KubeletChoice
+internal static class KubeletSettingsResolver
 {
     /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If null or unparsable, the topology's version is used.</param>
-    /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c>, <c>KubeletFieldUnknown</c>: this kubelet does not support the
-    /// generation. Also <c>KubeletSettingWithoutFile</c>, <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>,
+    /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c>, <c>KubeletFieldUnsupported</c>: this kubelet does not support the
+    /// generation. Also <c>KubeletSettingUnsupported</c>, <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>,
     /// <c>ContainerdCriDisabled</c>, <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and <c>CgroupDriverMismatch</c>.</exception>
     public static KubeletSettings Decide(
         string host, KubeletOptions options, string? kubeletVersion, string topologyVersion, IReadOnlyList<ObservedRuntime> found)
@@ -23,19 +23,19 @@ internal static class KubeletChoice
         EtcdKubeletGeneration generation = GenerationOf(host, options, kubeletVersion ?? $"{release}", release);
         if (options.Setting is not null && generation != EtcdKubeletGeneration.ConfigFile)
         {
-            throw new EtcdHostException(EtcdError.KubeletSettingWithoutFile, host, generation, options.DropInPath) { Subject = host };
+            throw new EtcdHostException(EtcdError.KubeletSettingUnsupported, host, generation, options.DropInPath) { Subject = host };
         }
 
         ObservedRuntime? runtime = RuntimeFor(host, options.ContainerRuntimeEndpoint, release, found, warnings);
         if (runtime is { ServesCri: false })
         {
-            EtcdError id = runtime.HasRefusedFlag ? EtcdError.ContainerdCriNotLoaded : EtcdError.ContainerdCriDisabled;
+            EtcdError id = runtime.HasUnsupportedCgroupFlag ? EtcdError.ContainerdCriNotLoaded : EtcdError.ContainerdCriDisabled;
             throw new EtcdHostException(id, host, runtime.Endpoint) { Subject = host };
         }
 
         string pageDriver = generation == EtcdKubeletGeneration.Flags113 ? "cgroupfs" : KubeletSettings.GuideCgroupDriver;
         string driver = options.CgroupDriver is { } given
-            ? Checked(host, given, release, runtime, warnings)
+            ? ValidateCgroupDriver(host, given, release, runtime, warnings)
             : runtime?.CgroupDriver ?? pageDriver;
         if (options.CgroupDriver is null && runtime is { CgroupDriver: null })
         {
@@ -77,7 +77,7 @@ internal static class KubeletChoice
         string names = string.Join(", ", candidates.AsEnumerable());
         return candidates switch
         {
-            [] => Nothing(host, release, found, warnings),
+            [] => HandleNoRuntime(host, release, found, warnings),
             [var only] => only,
             _ => throw new EtcdHostException(EtcdError.ContainerRuntimeAmbiguous, host, names) { Subject = host },
         };
@@ -95,7 +95,7 @@ internal static class KubeletChoice
             : candidates;
     }
 
-    private static ObservedRuntime? Nothing(
+    private static ObservedRuntime? HandleNoRuntime(
         string host, KubeletRelease? release, IReadOnlyList<ObservedRuntime> found, ICollection<string> warnings)
     {
         if (found.Any(r => r.Runtime == EtcdContainerRuntime.Docker))
@@ -132,7 +132,7 @@ internal static class KubeletChoice
         if (options.Generation == EtcdKubeletGeneration.ConfigFile && release < KubeletRelease.WithoutContainerRuntime)
         {
             KubeletRelease first = KubeletRelease.WithoutContainerRuntime;
-            throw new EtcdHostException(EtcdError.KubeletFieldUnknown, host, version, first, fitting) { Subject = host };
+            throw new EtcdHostException(EtcdError.KubeletFieldUnsupported, host, version, first, fitting) { Subject = host };
         }
 
         return options.Generation == EtcdKubeletGeneration.Auto ? fitting : options.Generation;
@@ -148,7 +148,7 @@ internal static class KubeletChoice
     }
 
     // The kubelet cannot start pods if its cgroup driver differs from the runtime's.
-    private static string Checked(string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
+    private static string ValidateCgroupDriver(string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
     {
         if (runtime?.CgroupDriver is { } actual && actual != given)
         {

@@ -33,7 +33,7 @@ internal static partial class KubeletFiles
     /// <summary>Returns the settings in an existing file that the generated files do not have.</summary>
     /// <param name="old">The text of an existing drop-in or KubeletConfiguration.</param>
     /// <returns>The names of flags, directives and fields. Values are never returned, because they may be secrets.</returns>
-    public static IEnumerable<string> Lost(string old, KubeletOptions options, KubeletSettings settings)
+    public static IEnumerable<string> DroppedSettings(string old, KubeletOptions options, KubeletSettings settings)
     {
         // A flag and the field that replaced it differ only in hyphens and case, except for the flags listed below.
         static string Plain(string name) => name.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();

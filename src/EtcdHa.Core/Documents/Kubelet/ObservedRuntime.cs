@@ -13,7 +13,7 @@ internal sealed record ObservedRuntime(
     public bool ReportsDriver => Runtime == EtcdContainerRuntime.Containerd && Version?.Major >= 2;
 
     /// <summary>Whether the CRI plugin fails to load because <c>systemd_cgroup</c> is set (containerd/containerd#4574).</summary>
-    public bool HasRefusedFlag { get; init; }
+    public bool HasUnsupportedCgroupFlag { get; init; }
 
     /// <summary>The pod sandbox (<c>pause</c>) image, or null if it is unknown.</summary>
     public string? SandboxImage { get; init; }

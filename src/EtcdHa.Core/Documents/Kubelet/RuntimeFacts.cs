@@ -36,8 +36,8 @@ internal static partial class RuntimeFacts
 
     private static ObservedRuntime Containerd(string socket, ILookup<string, string> values)
     {
-        string? told = values["containerd-version"].Select(v => NumberedVersion().Match(v)).FirstOrDefault(m => m.Success)?.Value;
-        Version? version = told is null ? null : Version.Parse(told);
+        string? reported = values["containerd-version"].Select(v => NumberedVersion().Match(v)).FirstOrDefault(m => m.Success)?.Value;
+        Version? version = reported is null ? null : Version.Parse(reported);
         var written = ContainerdConfig.Read(values["containerd-config"]);
         ContainerdConfig? config = values.Contains("containerd-dump") ? ContainerdConfig.Read(values["containerd-dump"]) : written;
 
@@ -60,7 +60,7 @@ internal static partial class RuntimeFacts
         string driver = isSystemd ? Systemd : Cgroupfs;
         return new(EtcdContainerRuntime.Containerd, socket, driver, version, !config.IsDisabled && !isRefused)
         {
-            HasRefusedFlag = isRefused,
+            HasUnsupportedCgroupFlag = isRefused,
             SandboxImage = config.SandboxImage,
             RegistryConfigPath = config.RegistryConfigPath,
             InlineMirrors = config.InlineMirrors,

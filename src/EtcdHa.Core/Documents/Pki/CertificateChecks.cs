@@ -16,13 +16,13 @@ internal static class CertificateChecks
 {
     /// <summary>Returns a description of each problem with a leaf certificate. The list is empty if the certificate is valid.</summary>
     /// <param name="key">The public part of the certificate's private key, or null if the key is missing.</param>
-    /// <param name="authorityPem">The content of the CA file. Any certificate in it may be the signer, because CA rotation uses a bundle of
+    /// <param name="caPem">The content of the CA file. Any certificate in it may be the signer, because CA rotation uses a bundle of
     /// the old CA and the new CA.</param>
     /// <param name="expected">The desired key algorithm, or null to accept any RSA or ECDSA key.</param>
     public static IReadOnlyList<string> CheckLeaf(
         string certificatePem,
         CertificateKey? key,
-        string authorityPem,
+        string caPem,
         CertificateProfile profile,
         EtcdKeyAlgorithm? expected,
         DateTimeOffset now)
@@ -34,12 +34,12 @@ internal static class CertificateChecks
 
         string?[] findings =
         [
-            WrongTime(certificate, now), // isValid: Expired
+            ValidityProblem(certificate, now), // isValid: Expired
             certificate.Extensions.IsCa ? "the certificate is a CA, not a leaf certificate" : null, // EtcdHa only
-            WhyNotSignedBy(certificate, authorityPem), // CheckSignatureFrom, checkSignature; checkNameConstraints
+            WhyNotSignedBy(certificate, caPem), // CheckSignatureFrom, checkSignature; checkNameConstraints
             WrongKey(certificate, key), // X509KeyPair, of crypto/tls
             WrongAlgorithm(certificate, expected), // parsePublicKey for curves; otherwise EtcdHa only
-            UnknownToEtcd(certificate.Extensions), // processExtensions; isValid: UnhandledCriticalExtension
+            UnsupportedExtensionProblem(certificate.Extensions), // processExtensions; isValid: UnhandledCriticalExtension
             // EtcdHa only
             certificate.CommonName == profile.CommonName ? null : $"common name is '{certificate.CommonName}', not '{profile.CommonName}'",
             .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false), // VerifyHostname; checkChainForKeyUsage
@@ -50,7 +50,7 @@ internal static class CertificateChecks
     /// <summary>
     /// Describes the extra SANs and usages in a valid leaf certificate. External signers often add their own, and etcd accepts them.
     /// </summary>
-    public static IEnumerable<string> Surplus(string certificatePem, CertificateProfile profile)
+    public static IEnumerable<string> ExtraSansAndUsages(string certificatePem, CertificateProfile profile)
         => CertificateDocument.TryRead(certificatePem, out _) is { } certificate
             ? ProfileComparison.Differences(certificate.Extensions, profile, isStrict: true) : [];
 
@@ -96,27 +96,27 @@ internal static class CertificateChecks
         CertificateFinding?[] findings =
         [
             // CheckSignatureFrom: ConstraintViolationError
-            !extensions.IsCa ? new(EtcdError.CertificateNotCA, "the certificate is not a certificate authority")
+            !extensions.IsCa ? new(EtcdError.CertificateNotCa, "the certificate is not a certificate authority")
                 : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
-                    ? new(EtcdError.CertificateNotCA, "the key usage does not allow signing certificates")
+                    ? new(EtcdError.CertificateNotCa, "the key usage does not allow signing certificates")
                 : null,
             // checkChainForKeyUsage
-            allowsUse ? null : new(EtcdError.CertificateNotCA, "the extended key usage does not allow serverAuth and clientAuth"),
+            allowsUse ? null : new(EtcdError.CertificateNotCa, "the extended key usage does not allow serverAuth and clientAuth"),
             // processExtensions; isValid: UnhandledCriticalExtension
-            UnknownToEtcd(extensions) is { } unknown ? new(EtcdError.CertificateNotCA, unknown) : null,
+            UnsupportedExtensionProblem(extensions) is { } unknown ? new(EtcdError.CertificateNotCa, unknown) : null,
             // ParseCertificate, called by etcd's tlsutil.NewCertPool
-            .. CertificateDocument.ReadAll(certificatePem).Select(UnreadableBeside),
+            .. CertificateDocument.ReadAll(certificatePem).Select(BundleEntryProblem),
             // parsePublicKey for curves; otherwise EtcdHa only
-            certificate.IsForeign || certificate.IsWeak
+            certificate.HasUnsupportedKey || certificate.IsWeak
                 ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
             // EtcdHa only: etcd never reads a CA's key
             key is null ? null
                 : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
-                : certificate.IsForeign || certificate.BelongsTo(key.PublicKeyInfo) ? null
+                : certificate.HasUnsupportedKey || certificate.BelongsTo(key.PublicKeyInfo) ? null
                 : new(EtcdError.CertificateKeyMismatch, "the key belongs to another certificate"),
             // isValid: Expired
-            WrongTime(certificate, now) is { } time
+            ValidityProblem(certificate, now) is { } time
                 ? new(now > certificate.NotAfter ? EtcdError.CertificateExpired : EtcdError.CertificateNotYetValid, time)
                 : null,
         ];
@@ -146,8 +146,8 @@ internal static class CertificateChecks
     /// Returns the reason why certificates with these profiles would be rejected even if the CA signed them, or null if they would be
     /// accepted.
     /// </summary>
-    public static string? WhyNotToSign(string authorityPem, IEnumerable<CertificateProfile> profiles)
-        => CertificateDocument.TryRead(authorityPem, out _) is { } ca
+    public static string? NameConstraintViolation(string caPem, IEnumerable<CertificateProfile> profiles)
+        => CertificateDocument.TryRead(caPem, out _) is { } ca
             ? Forbidden(ca, profiles.SelectMany(p => p.AlternativeNames)) : null;
 
     private static string? Forbidden(CertificateDocument ca, IEnumerable<AlternativeName> names)
@@ -158,17 +158,17 @@ internal static class CertificateChecks
             : $"the CA's name constraints do not allow it to sign for {string.Join<AlternativeName>(", ", forbidden)}";
     }
 
-    private static string? UnknownToEtcd(ExtensionValues extensions) => extensions.UnknownCritical.Count == 0 ? null
+    private static string? UnsupportedExtensionProblem(ExtensionValues extensions) => extensions.UnknownCritical.Count == 0 ? null
         : $"etcd does not support the critical extension {string.Join(", ", extensions.UnknownCritical)}";
 
     // etcd rejects the entire file if it cannot parse one of the certificates.
-    private static CertificateFinding? UnreadableBeside(CertificateDocument? certificate, int index)
+    private static CertificateFinding? BundleEntryProblem(CertificateDocument? certificate, int index)
         => index == 0 || certificate is { UnknownCurve: null } ? null
             : new(EtcdError.CertificateUnreadable, $"etcd cannot read certificate {index + 1} in the file, which "
                 + (certificate is null ? "is damaged" : $"has a key on {certificate.UnknownCurve}"));
 
     // Both bounds are inclusive, as in Go.
-    private static string? WrongTime(CertificateDocument certificate, DateTimeOffset now)
+    private static string? ValidityProblem(CertificateDocument certificate, DateTimeOffset now)
         => now > certificate.NotAfter ? $"expired on {Time(certificate.NotAfter)}"
             : now < certificate.NotBefore ? $"not valid before {Time(certificate.NotBefore)}"
             : null;
@@ -176,10 +176,10 @@ internal static class CertificateChecks
     /// <summary>
     /// Returns the reason why no CA in the CA file is a valid signer of the certificate, or null if there is a valid signer.
     /// </summary>
-    internal static string? WhyNotSignedBy(CertificateDocument certificate, string authorityPem)
+    internal static string? WhyNotSignedBy(CertificateDocument certificate, string caPem)
     {
         string? first = null;
-        foreach (CertificateDocument? ca in CertificateDocument.ReadAll(authorityPem))
+        foreach (CertificateDocument? ca in CertificateDocument.ReadAll(caPem))
         {
             string? reason = ca is null ? "the CA's certificate is damaged"
                 : certificate.WhyNotSignedBy(ca) ?? Forbidden(ca, certificate.Extensions.AlternativeNames);
@@ -203,6 +203,6 @@ internal static class CertificateChecks
         => expected is { } desired
             ? certificate.KeyAlgorithm == desired ? null
                 : $"key algorithm is {certificate.KeyAlgorithmName}, but the topology specifies {desired.KubeadmName()}"
-            : certificate.IsForeign || certificate.IsWeak ? $"key algorithm is {certificate.KeyAlgorithmName}, which is not supported"
+            : certificate.HasUnsupportedKey || certificate.IsWeak ? $"key algorithm is {certificate.KeyAlgorithmName}, which is not supported"
             : null;
 }

@@ -8,10 +8,10 @@ namespace EtcdHa.Core.Documents.Pki;
 /// <summary>A parsed certificate. It holds no native handle.</summary>
 internal sealed class CertificateDocument
 {
-    private const int MostRemembered = 64;
+    private const int MaxCacheEntries = 64;
 
     // Cache keyed by SHA-256. OpenSSL 3 needs 1 ms to parse a certificate, and the CA is read for every leaf that is issued or checked.
-    private static readonly ConcurrentDictionary<string, CertificateDocument?> Remembered = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, CertificateDocument?> Cache = new(StringComparer.Ordinal);
 
     private readonly byte[] _signedPart;
     private readonly string _signatureAlgorithm;
@@ -69,7 +69,7 @@ internal sealed class CertificateDocument
     public string? UnknownCurve { get; }
 
     /// <summary>Whether kubeadm and etcd cannot use the key, because it is neither RSA nor ECDSA on a curve that Go supports.</summary>
-    public bool IsForeign => _publicKeyInfo is null;
+    public bool HasUnsupportedKey => _publicKeyInfo is null;
 
     /// <summary>Whether the key is an RSA key shorter than 2048 bits.</summary>
     public bool IsWeak { get; }
@@ -82,12 +82,12 @@ internal sealed class CertificateDocument
     public static CertificateDocument? TryRead(string pem, out string? problem)
     {
         IReadOnlyList<CertificateDocument?> all = ReadAll(pem);
-        problem = all.Count == 0 ? "no certificate in PEM format" + Beside(pem) : all[0] is null ? "the certificate is damaged" : null;
+        problem = all.Count == 0 ? "no certificate in PEM format" + FoundBlockSuffix(pem) : all[0] is null ? "the certificate is damaged" : null;
         return all.Count == 0 ? null : all[0];
     }
 
     // Names the PEM block that was found instead, such as a request, a key, or OpenSSL's TRUSTED CERTIFICATE.
-    private static string Beside(ReadOnlySpan<char> pem)
+    private static string FoundBlockSuffix(ReadOnlySpan<char> pem)
         => PemEncoding.TryFind(pem, out PemFields block) ? $" (found {pem[block.Label]})" : "";
 
     /// <summary>Reads every certificate in PEM text. A damaged certificate is returned as null.</summary>
@@ -95,12 +95,12 @@ internal sealed class CertificateDocument
 
     private static CertificateDocument? Read(byte[] der)
     {
-        if (Remembered.Count > MostRemembered)
+        if (Cache.Count > MaxCacheEntries)
         {
-            Remembered.Clear();
+            Cache.Clear();
         }
 
-        return Remembered.GetOrAdd(Sha256Sum.Of(der), _ => TryDecode(der));
+        return Cache.GetOrAdd(Sha256Sum.Of(der), _ => TryDecode(der));
     }
 
     private static CertificateDocument? TryDecode(byte[] der)

@@ -12,10 +12,10 @@ internal static class CertificateExtensions
     /// Writes the key usages digitalSignature and keyEncipherment. Like kubeadm, it uses both for EC keys too. A CA also gets keyCertSign,
     /// but not cRLSign.
     /// </summary>
-    public static void WriteKeyUsage(AsnWriter writer, bool isAuthority)
+    public static void WriteKeyUsage(AsnWriter writer, bool isCa)
     {
         AsnWriter value = new(AsnEncodingRules.DER);
-        value.WriteBitString(isAuthority ? [0xA4] : [0xA0], isAuthority ? 2 : 5);
+        value.WriteBitString(isCa ? [0xA4] : [0xA0], isCa ? 2 : 5);
         Write(writer, Oids.KeyUsage, critical: true, value);
     }
 
@@ -39,10 +39,10 @@ internal static class CertificateExtensions
         }
     }
 
-    public static void WriteBasicConstraints(AsnWriter writer, bool isAuthority)
+    public static void WriteBasicConstraints(AsnWriter writer, bool isCa)
         => WriteSequence(writer, Oids.BasicConstraints, critical: true, value =>
         {
-            if (isAuthority)
+            if (isCa)
             {
                 value.WriteBoolean(true);
             }

@@ -24,7 +24,7 @@ internal static class CertificateRequestWriter
                 using (writer.PushSetOf())
                 using (writer.PushSequence())
                 {
-                    CertificateExtensions.WriteKeyUsage(writer, isAuthority: false);
+                    CertificateExtensions.WriteKeyUsage(writer, isCa: false);
                     CertificateExtensions.WriteExtendedKeyUsage(writer, profile);
                     CertificateExtensions.WriteSubjectAlternativeName(writer, profile);
                 }

@@ -9,13 +9,13 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
     /// How long before expiration users are warned. kubeadm's leaf certificates are valid for a year. A month is enough to renew them in a
     /// maintenance window.
     /// </summary>
-    public static readonly TimeSpan Month = TimeSpan.FromDays(30);
+    public static readonly TimeSpan ExpiryWarningPeriod = TimeSpan.FromDays(30);
 
     /// <param name="place">The result row with only the certificate's location set. This method fills in the rest.</param>
     /// <param name="pem">The file's content, or the chain that a server presented. Intermediates may follow the certificate.</param>
-    /// <param name="authorityPem">The content of the CA file, or null if the certificate is the CA or no CA file was found.</param>
+    /// <param name="caPem">The content of the CA file, or null if the certificate is the CA or no CA file was found.</param>
     /// <param name="profile">The profile with the required SANs, or null to skip the SAN check.</param>
-    public EtcdFoundCertificate Of(EtcdFoundCertificate place, string pem, string? authorityPem, CertificateProfile? profile)
+    public EtcdCertificateStatus Of(EtcdCertificateStatus place, string pem, string? caPem, CertificateProfile? profile)
     {
         if (CertificateDocument.TryRead(pem, out string? problem) is not { } certificate)
         {
@@ -23,13 +23,13 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
         }
 
         CertificateDocument[] chain = [.. CertificateDocument.ReadAll(pem).OfType<CertificateDocument>()];
-        CertificateDocument? ca = authorityPem is null ? null : CaOf(chain, authorityPem);
-        bool isOfAnotherCa = authorityPem is not null && ca is null;
+        CertificateDocument? ca = caPem is null ? null : CaOf(chain, caPem);
+        bool isOfAnotherCa = caPem is not null && ca is null;
         return place with
         {
             Subject = certificate.Subject,
             Issuer = certificate.Issuer,
-            AuthoritySha256 = ca?.Sha256,
+            CaSha256 = ca?.Sha256,
             SerialNumber = certificate.SerialNumber,
             NotBefore = certificate.NotBefore,
             NotAfter = certificate.NotAfter,
@@ -43,7 +43,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
             [
                 .. OfTime(certificate, ca),
                 .. isOfAnotherCa
-                    ? [new(EtcdCertificateState.WrongCa, CertificateChecks.WhyNotSignedBy(certificate, authorityPem!)!)]
+                    ? [new(EtcdCertificateState.WrongCa, CertificateChecks.WhyNotSignedBy(certificate, caPem!)!)]
                     : Array.Empty<EtcdCertificateFinding>(),
                 .. place.Name == KubeadmCertificates.CaName ? OfCa(chain) : OfNames(certificate, profile),
             ],
@@ -68,7 +68,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
 
         if (ca?.NotAfter < certificate.NotAfter)
         {
-            yield return new(EtcdCertificateState.CaEndsFirst, $"the CA expires first, on {CertificateChecks.Time(ca.NotAfter)}");
+            yield return new(EtcdCertificateState.CaExpiresFirst, $"the CA expires first, on {CertificateChecks.Time(ca.NotAfter)}");
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
 
         if (cas.Length > 1)
         {
-            yield return new(EtcdCertificateState.BundleLeftover, $"{cas.Length} CAs are trusted");
+            yield return new(EtcdCertificateState.MultipleCas, $"{cas.Length} CAs are trusted");
         }
     }
 
@@ -91,9 +91,9 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
         return missing.Length == 0 ? [] : [new(EtcdCertificateState.SanMissing, $"SAN missing: {missing}")];
     }
 
-    private static CertificateDocument? CaOf(CertificateDocument[] chain, string authorityPem)
+    private static CertificateDocument? CaOf(CertificateDocument[] chain, string caPem)
     {
-        CertificateDocument[] cas = [.. CertificateDocument.ReadAll(authorityPem).OfType<CertificateDocument>()];
+        CertificateDocument[] cas = [.. CertificateDocument.ReadAll(caPem).OfType<CertificateDocument>()];
         for (int i = 0; i < chain.Length; i++)
         {
             if (Array.Find(cas, ca => chain[i].WhyNotSignedBy(ca) is null) is { } found)

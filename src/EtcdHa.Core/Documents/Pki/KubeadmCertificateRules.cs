@@ -25,7 +25,7 @@ internal sealed record KubeadmCertificateRules
     public required string? ClientOrganization { get; init; }
 
     /// <summary>Whether the CA has its own name as a DNS SAN: since 1.22 (kubernetes/kubernetes#100324).</summary>
-    public required bool CaNamesItself { get; init; }
+    public required bool CaHasDnsSan { get; init; }
 
     /// <summary>
     /// Whether the CA's serial number is random. True since 1.28 and the July 2023 patches 1.25.12, 1.26.7 and 1.27.4
@@ -68,7 +68,7 @@ internal sealed record KubeadmCertificateRules
     public static KubeadmCertificateRules Of(KubernetesVersion version) => new()
     {
         ClientOrganization = version.IsSince(29) ? null : Masters,
-        CaNamesItself = version.IsSince(22),
+        CaHasDnsSan = version.IsSince(22),
         CaSerialIsRandom = IsSince(version, 28, (25, 12), (26, 7), (27, 4)),
         CaBackdating = IsSince(version, 28, (25, 13), (26, 8), (27, 5)) ? ClockSkew : TimeSpan.Zero,
         LeafBackdating = version.IsSince(31) ? ClockSkew : null,

@@ -41,7 +41,7 @@ internal static class KubeadmCertificates
     /// </summary>
     public static CertificateProfile CaOf(KubeadmCertificateRules rules)
     {
-        string[] names = rules.CaNamesItself ? [CaCommonName] : [];
+        string[] names = rules.CaHasDnsSan ? [CaCommonName] : [];
         return new(CaName, CaCommonName, names, [], ServerAuth: false, ClientAuth: false);
     }
 

@@ -12,14 +12,14 @@ namespace EtcdHa.Core.Documents.Snapshots;
 internal sealed class BoltDatabase
 {
     // bbolt puts up to four entries on one page regardless of their size, and etcd recommends at most 10 MiB per request.
-    private const int LongestPage = 48 << 20;
+    private const int MaxPageLength = 48 << 20;
 
     // A branch page holds only keys, each at most 32 KiB, and has at least two children.
-    private const int LongestBranch = 1 << 20;
-    private const int DeepestTree = 32;
+    private const int MaxBranchLength = 1 << 20;
+    private const int MaxTreeDepth = 32;
 
     // etcd uses ten buckets.
-    private const int MostBuckets = 100;
+    private const int MaxBuckets = 100;
 
     private readonly Stream _stream;
     private readonly CancellationToken _cancellationToken;
@@ -62,7 +62,7 @@ internal sealed class BoltDatabase
         List<Bucket> buckets = [];
         Walk(_meta.Root, [], [], 0, areBuckets: true, (name, value) =>
         {
-            if (buckets.Count == MostBuckets || value.Length < BoltPage.HeaderLength || value.Length > _meta.PageSize)
+            if (buckets.Count == MaxBuckets || value.Length < BoltPage.HeaderLength || value.Length > _meta.PageSize)
             {
                 throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the database has buckets that etcd does not create");
             }
@@ -141,7 +141,7 @@ internal sealed class BoltDatabase
 
         if (!known.HasAllSet())
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.PageLost, "some database pages are neither in use nor free");
+            throw new SnapshotDamageException(EtcdSnapshotFault.PageUnreachable, "some database pages are neither in use nor free");
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed class BoltDatabase
             return;
         }
 
-        if (page.Kind != BoltPage.Kinds.Branch || page.Count == 0 || page.Bytes.Length > LongestBranch || depth == DeepestTree)
+        if (page.Kind != BoltPage.Kinds.Branch || page.Count == 0 || page.Bytes.Length > MaxBranchLength || depth == MaxTreeDepth)
         {
             throw SnapshotDamageException.Malformed(id, "is not a valid bbolt tree page");
         }
@@ -205,7 +205,7 @@ internal sealed class BoltDatabase
         uint more = BinaryPrimitives.ReadUInt32LittleEndian(_page.AsSpan(12));
         long length = (more + 1L) * _meta.PageSize;
         bool isItself = BinaryPrimitives.ReadUInt64LittleEndian(_page) == id;
-        if (!isItself || length > LongestPage)
+        if (!isItself || length > MaxPageLength)
         {
             throw SnapshotDamageException.Malformed(id, isItself ? "is too large for an etcd database" : "has the wrong page ID");
         }

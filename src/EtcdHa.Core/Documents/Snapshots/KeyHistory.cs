@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Documents.Snapshots;
 internal sealed class KeyHistory
 {
     // The maximum size of the hash table that tracks keys in one pass (24 MB).
-    private const int MostSlots = 1 << 21;
+    private const int MaxSlots = 1 << 21;
 
     private readonly Stream _snapshot;
     private readonly long _revision;
@@ -28,7 +28,7 @@ internal sealed class KeyHistory
         _outdated = new BitArray(checked((int)entries));
 
         // Keep at least a quarter of the hash table free. If the keys do not all fit, split them across several passes.
-        int slots = (int)Math.Min(MostSlots, Math.Max(4, BitOperations.RoundUpToPowerOf2((ulong)entries * 2)));
+        int slots = (int)Math.Min(MaxSlots, Math.Max(4, BitOperations.RoundUpToPowerOf2((ulong)entries * 2)));
         int parts = (int)(entries / (slots / 4 * 3L)) + 1;
         ulong[] hashes = new ulong[slots];
         int[] newest = new int[slots];
@@ -109,7 +109,7 @@ internal sealed class KeyHistory
         {
             if (number == _outdated.Length)
             {
-                throw new SnapshotDamageException(EtcdSnapshotFault.SealBroken, "the file changed while it was being read");
+                throw new SnapshotDamageException(EtcdSnapshotFault.ChecksumMismatch, "the file changed while it was being read");
             }
 
             visit(number++, key, value);

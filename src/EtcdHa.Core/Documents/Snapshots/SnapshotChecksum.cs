@@ -9,7 +9,7 @@ internal static class SnapshotChecksum
     private const int SectorLength = 512;
 
     // The most empty transactions to allow for. etcdutl hashkv commits one or two.
-    private const int MostTransactions = 4;
+    private const int MaxTransactions = 4;
 
     /// <returns>The SHA-256 of the whole file in lower-case hex, and the problem with the appended checksum (null if it matches).</returns>
     public static (string Sha256, EtcdSnapshotFinding? Finding) Check(Stream snapshot, CancellationToken cancellationToken)
@@ -19,21 +19,21 @@ internal static class SnapshotChecksum
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         Append(snapshot, 0, length, [hash], cancellationToken);
         byte[] found = hash.GetCurrentHash();
-        byte[] seal = new byte[hasChecksum ? SHA256.HashSizeInBytes : 0];
-        snapshot.ReadAtLeast(seal, seal.Length, throwOnEndOfStream: false);
-        hash.AppendData(seal);
-        EtcdSnapshotFinding? finding = !hasChecksum ? new(EtcdSnapshotFault.SealMissing, "the file has no SHA-256 checksum at its end")
-            : found.AsSpan().SequenceEqual(seal) ? null
-            : WasOpened(snapshot, length, seal, cancellationToken) ? new(
-                EtcdSnapshotFault.SealOutdated,
+        byte[] checksum = new byte[hasChecksum ? SHA256.HashSizeInBytes : 0];
+        snapshot.ReadAtLeast(checksum, checksum.Length, throwOnEndOfStream: false);
+        hash.AppendData(checksum);
+        EtcdSnapshotFinding? finding = !hasChecksum ? new(EtcdSnapshotFault.ChecksumMissing, "the file has no SHA-256 checksum at its end")
+            : found.AsSpan().SequenceEqual(checksum) ? null
+            : WasOpenedForWriting(snapshot, length, checksum, cancellationToken) ? new(
+                EtcdSnapshotFault.ChecksumOutdated,
                 "a tool such as etcdutl hashkv opened the file for writing and changed only its last transaction ID")
-            : new(EtcdSnapshotFault.SealBroken, "the SHA-256 checksum does not match the file's content");
+            : new(EtcdSnapshotFault.ChecksumMismatch, "the SHA-256 checksum does not match the file's content");
         return (Convert.ToHexString(hash.GetHashAndReset()).ToLowerInvariant(), finding);
     }
 
     // Checks whether the checksum matches after the two meta pages are reverted. A tool that opens the database for writing rewrites
     // these pages with a higher transaction ID, even if it changes no data.
-    private static bool WasOpened(Stream snapshot, long length, byte[] seal, CancellationToken cancellationToken)
+    private static bool WasOpenedForWriting(Stream snapshot, long length, byte[] checksum, CancellationToken cancellationToken)
     {
         if (BoltMeta.ReadAt(snapshot, 0) is not { } first || BoltMeta.ReadAt(snapshot, first.PageSize) is not { } second
             || first with { Transaction = second.Transaction } != second)
@@ -46,7 +46,7 @@ internal static class SnapshotChecksum
         snapshot.ReadAtLeast(pages, pages.Length, throwOnEndOfStream: false);
         ulong newest = Math.Max(first.Transaction, second.Transaction);
         IncrementalHash[] hashes =
-            [.. Enumerable.Range(0, MostTransactions + 1).Select(_ => IncrementalHash.CreateHash(HashAlgorithmName.SHA256))];
+            [.. Enumerable.Range(0, MaxTransactions + 1).Select(_ => IncrementalHash.CreateHash(HashAlgorithmName.SHA256))];
         try
         {
             for (int i = 0; i < hashes.Length; i++)
@@ -58,7 +58,7 @@ internal static class SnapshotChecksum
             }
 
             Append(snapshot, pages.Length, length, hashes, cancellationToken);
-            return hashes.Any(hash => hash.GetCurrentHash().AsSpan().SequenceEqual(seal));
+            return hashes.Any(hash => hash.GetCurrentHash().AsSpan().SequenceEqual(checksum));
         }
         finally
         {

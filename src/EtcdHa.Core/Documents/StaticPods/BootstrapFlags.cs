@@ -23,13 +23,13 @@ internal static class BootstrapFlags
 
         // If only a comment or the formatting differs, the file is rewritten in its own flag order, and the pod keeps running.
         string ordered = FlagOrder.Like(desired, found);
-        return (topology.ClusterId is null ? InitialClusterState.AreEquivalent(ordered, found) : DifferAtMost(desired, found)) ? found
+        return (topology.ClusterId is null ? InitialClusterState.AreEquivalent(ordered, found) : AreEquivalent(desired, found)) ? found
             : ManifestDifference.IsSamePod(ordered, found) ? ordered
             : desired;
     }
 
     /// <summary>Checks whether two manifests are equal apart from the bootstrap flags and the flag order.</summary>
-    public static bool DifferAtMost(string desired, string found) => Rest(FlagOrder.Like(desired, found)).SequenceEqual(Rest(found));
+    public static bool AreEquivalent(string desired, string found) => Rest(FlagOrder.Like(desired, found)).SequenceEqual(Rest(found));
 
     private static IEnumerable<string> Rest(string manifest)
         => manifest.Split('\n').Where(line => !line.StartsWith(Flags, StringComparison.Ordinal));

@@ -34,10 +34,10 @@ internal sealed class EtcdCommandLine
     /// Derives kubeadm's certificatesDir from the value of <c>--trusted-ca-file</c>. Returns null if the path does not follow kubeadm's
     /// layout.
     /// </summary>
-    public static string? CertificatesDirectoryOf(string? authorityFile)
+    public static string? CertificatesDirectoryOf(string? caFile)
     {
         const string AuthorityFile = "/etcd/ca.crt";
-        return authorityFile?.EndsWith(AuthorityFile, StringComparison.Ordinal) == true ? authorityFile[..^AuthorityFile.Length] : null;
+        return caFile?.EndsWith(AuthorityFile, StringComparison.Ordinal) == true ? caFile[..^AuthorityFile.Length] : null;
     }
 
     public static EtcdCommandLine Read(IEnumerable<string> arguments, IEnumerable<string> environment, IEnumerable<string> configLines)

@@ -39,7 +39,7 @@ internal sealed partial record EtcdPodSpec
     /// <exception cref="EtcdTopologyException">A version is invalid or unknown.</exception>
     public static EtcdPodSpec Of(KubeadmEtcdConfig config, KubernetesVersion? kubeadm = null)
     {
-        var kubernetes = KubernetesVersion.Parse(Said(config.KubernetesVersion, nameof(config.KubernetesVersion)));
+        var kubernetes = KubernetesVersion.Parse(Required(config.KubernetesVersion, nameof(config.KubernetesVersion)));
         KubernetesVersion version = kubeadm ?? kubernetes;
         KubernetesRelease release = KubernetesReleases.Find(version, config.ImageTag);
         string repository = config.ImageRepository ?? config.ClusterImageRepository ?? release.ImageRepository(version.Patch);
@@ -49,8 +49,8 @@ internal sealed partial record EtcdPodSpec
             Shape = release.Shapes.At(version.Patch),
 
             // Normalized as in kubeadm's util/config SetNodeRegistrationDynamicDefaults.
-            NodeName = Said(config.NodeName, nameof(config.NodeName)).Trim().ToLowerInvariant(),
-            AdvertiseAddress = Canonical(Said(config.AdvertiseAddress, nameof(config.AdvertiseAddress))),
+            NodeName = Required(config.NodeName, nameof(config.NodeName)).Trim().ToLowerInvariant(),
+            AdvertiseAddress = Canonical(Required(config.AdvertiseAddress, nameof(config.AdvertiseAddress))),
             Image = $"{repository}/etcd:{tag}",
             UsesCurrentFlagNames = EtcdImage.UsesCurrentFlagNames(release, tag),
             DataDirectory = config.DataDirectory ?? EtcdTopology.DefaultDataDirectory,
@@ -120,7 +120,7 @@ internal sealed partial record EtcdPodSpec
     private static string Canonical(string address)
         => IpLiteral.ParseSloppy(address) is IPAddress parsed ? IpLiteral.Format(parsed) : address;
 
-    private static string Said(string? value, string name) =>
+    private static string Required(string? value, string name) =>
         value ?? throw new ArgumentException(
             $"The configuration does not set {name}, and the host's default is not available.", nameof(value));
 

@@ -20,12 +20,12 @@ internal static class ManifestImport
 
     /// <param name="members">All members of the cluster. Cluster-wide settings that matter only during bootstrap or a first start come from
     /// the first member that has them.</param>
-    /// <exception cref="EtcdTopologyException"><c>KubeadmConfigNotTopology</c> and other errors of <see cref="KubeadmConfigImport"/>: the
+    /// <exception cref="EtcdTopologyException"><c>KubeadmConfigValueUnsupported</c> and other errors of <see cref="KubeadmConfigImport"/>: the
     /// cluster has settings that a topology cannot express.</exception>
     public static ValidatedTopology Read(IReadOnlyList<ObservedMember> members, ObservedSettings settings)
     {
         ObservedPod[] pods =
-            [.. members.Select(m => ObservedPod.Read(m.Manifest) ?? throw Unsayable(m, "manifest", "", "a pod that runs etcd"))];
+            [.. members.Select(m => ObservedPod.Read(m.Manifest) ?? throw Unrepresentable(m, "manifest", "", "a pod that runs etcd"))];
         (string repository, string tag) = ImageOf(members[0], pods[0]);
         (string Name, string Url)[] cluster = Cluster(members, pods);
         string[] shared = [.. members.Select(m => m.ServerCertSans.Intersect(m.PeerCertSans)).Aggregate((all, own) => all.Intersect(own))];
@@ -62,7 +62,7 @@ internal static class ManifestImport
         }
 
         ValidatedTopology read = best?.Topology ?? throw refusal!;
-        return read with { Warnings = [.. found.SelectMany(f => f.Losses), .. read.Warnings] };
+        return read with { Warnings = [.. found.SelectMany(f => f.ImportWarnings), .. read.Warnings] };
     }
 
     private static string Written(EtcdTopology topology, ObservedMember member)
@@ -118,7 +118,7 @@ internal static class ManifestImport
         int name = pod.Image?.LastIndexOf(ImageName, StringComparison.Ordinal) ?? -1;
         return name > 0 && !pod.Image!.Contains('@', StringComparison.Ordinal)
             ? (pod.Image[..name], pod.Image[(name + ImageName.Length)..])
-            : throw Unsayable(member, "image", pod.Image ?? "", "repository/etcd:tag");
+            : throw Unrepresentable(member, "image", pod.Image ?? "", "repository/etcd:tag");
     }
 
     // Returns the members in etcd's member list, ordered as in the longest initial-cluster. That flag differs in an expanded cluster.
@@ -132,8 +132,8 @@ internal static class ManifestImport
             => Array.FindIndex(order, entry => entry.EndsWith("=" + url, StringComparison.Ordinal)) is var i and >= 0 ? i : order.Length;
     }
 
-    private static EtcdTopologyException Unsayable(ObservedMember member, string what, string found, string desired)
-        => new(EtcdError.KubeadmConfigNotTopology, member.Source, what, found, desired);
+    private static EtcdTopologyException Unrepresentable(ObservedMember member, string what, string found, string desired)
+        => new(EtcdError.KubeadmConfigValueUnsupported, member.Source, what, found, desired);
 
     private sealed record Candidate(ValidatedTopology Topology, int Distance, bool IsDefaultTag, KubernetesVersion Version)
     {
@@ -156,11 +156,11 @@ internal static class ManifestImport
     /// <param name="SharedNames">The SANs that are in every member's certificates.</param>
     private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
     {
-        public IEnumerable<string> Losses => Pod.Flags.Where(f => f.Name == EtcdCommandLine.ConfigFile).Select(f =>
+        public IEnumerable<string> ImportWarnings => Pod.Flags.Where(f => f.Name == EtcdCommandLine.ConfigFile).Select(f =>
             $"{Member.Source}: etcd reads its settings from {f.Value}. Only the member's identity and listen addresses were imported. Add "
             + "the file's other settings to the topology as extra arguments, because the generated manifest does not use the file.");
 
-        public string? Token => Said(Member, Pod, MemberArguments.InitialClusterToken);
+        public string? Token => SettingOf(Member, Pod, MemberArguments.InitialClusterToken);
 
         public KubeadmEtcdConfig Config(KubeadmEtcdConfig common, string? token)
         {
@@ -170,7 +170,7 @@ internal static class ManifestImport
                 NodeName = Member.Name,
                 AdvertiseAddress = address,
                 DataDirectory = DataDirectory(),
-                CertificatesDirectory = EtcdCommandLine.CertificatesDirectoryOf(Said(Member, Pod, "trusted-ca-file")),
+                CertificatesDirectory = EtcdCommandLine.CertificatesDirectoryOf(SettingOf(Member, Pod, "trusted-ca-file")),
                 ServerCertSans = Own(Member.ServerCertSans),
                 PeerCertSans = Own(Member.PeerCertSans),
             };
@@ -188,16 +188,16 @@ internal static class ManifestImport
             };
         }
 
-        private static string? Said(ObservedMember member, ObservedPod pod, string flag)
+        private static string? SettingOf(ObservedMember member, ObservedPod pod, string flag)
             => pod.Flags.LastOrDefault(f => f.Name == flag)?.Value ?? member.Settings?[flag];
 
         private string? DataDirectory()
         {
             // The running etcd has the expanded value of a flag that contains a variable.
-            string? directory = Said(Member, Pod, "data-dir");
+            string? directory = SettingOf(Member, Pod, "data-dir");
             directory = directory?.Contains('$', StringComparison.Ordinal) == true ? Member.Settings?["data-dir"] ?? directory : directory;
             return directory is null || PodVolumes.IsOnHost(directory) ? directory
-                : throw Unsayable(Member, "data-dir", directory, "a directory in a hostPath volume");
+                : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
         // A flag that equals a kubeadm default is an extra argument only if it is repeated or appears among the extra arguments. Newer
@@ -230,12 +230,12 @@ internal static class ManifestImport
         {
             string[] hosts =
             [
-                .. Member.PeerUrls.Concat((Said(Member, Pod, ListenPeerUrls) ?? "").Split(','))
+                .. Member.PeerUrls.Concat((SettingOf(Member, Pod, ListenPeerUrls) ?? "").Split(','))
                     .Select(url => MemberUrl.Parse(url)?.Host).OfType<string>(),
                 .. Member.PeerCertSans,
             ];
             return Array.Find(hosts, IsOfHost)
-                ?? throw Unsayable(Member, InitialCluster, Member.PeerUrls[0], "an IP address (etcd binds only to IP addresses)");
+                ?? throw Unrepresentable(Member, InitialCluster, Member.PeerUrls[0], "an IP address (etcd binds only to IP addresses)");
         }
 
         private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)

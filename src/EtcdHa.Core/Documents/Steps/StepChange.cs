@@ -33,13 +33,13 @@ internal sealed record StepChange(HostStep Step, string Path, string? Owner, Etc
     };
 
     /// <summary>The backup path, in the same directory, for the file that is replaced. Null if no backup is kept.</summary>
-    public string? KeptAs { get; init; }
+    public string? BackupPath { get; init; }
 
     /// <summary>The ways in which the path differs from its desired state. None for a unit.</summary>
     public StepDifference Difference { get; init; }
 
     /// <summary>Whether the file is created or its content changes. False if only the owner or mode changes.</summary>
-    internal bool HasOtherBytes => (Difference & (StepDifference.Absent | StepDifference.Kind | StepDifference.Content)) != 0;
+    internal bool ChangesContent => (Difference & (StepDifference.Absent | StepDifference.Kind | StepDifference.Content)) != 0;
 
     /// <summary>The desired mode in octal, or null for a unit.</summary>
     internal string? Mode => Step switch

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Documents.Steps;
 internal static class StepComparer
 {
     /// <returns>One result per step, including the steps that change nothing.</returns>
-    /// <exception cref="EtcdHostException"><c>HostPathBlocked</c>: a path has the wrong type, such as a directory instead of a
+    /// <exception cref="EtcdHostException"><c>HostPathTypeMismatch</c>: a path has the wrong type, such as a directory instead of a
     /// file.</exception>
     public static IReadOnlyList<StepChange> Compare(IReadOnlyList<HostStep> steps, HostState state)
     {
@@ -44,11 +44,11 @@ internal static class StepComparer
     }
 
     // A file that is generated in this run has no hash yet, so its content always counts as different.
-    private static StepChange Compare(HostStep step, string wantedPath, string wantedOwner, int mode, HostState state, string? sha256)
+    private static StepChange Compare(HostStep step, string desiredPath, string desiredOwner, int mode, HostState state, string? sha256)
     {
-        PathState found = state.Paths[wantedPath];
-        string path = state.Resolve(wantedPath);
-        string owner = state.ResolveOwner(wantedOwner);
+        PathState found = state.Paths[desiredPath];
+        string path = state.Resolve(desiredPath);
+        string owner = state.ResolveOwner(desiredOwner);
         StepDifference difference = found.Kind switch
         {
             PathKind.Directory => throw Blocked(state, path, "file"),
@@ -101,5 +101,5 @@ internal static class StepComparer
     }
 
     private static EtcdHostException Blocked(HostState state, string path, string desired)
-        => new(EtcdError.HostPathBlocked, state.Host, path, desired) { Subject = path };
+        => new(EtcdError.HostPathTypeMismatch, state.Host, path, desired) { Subject = path };
 }

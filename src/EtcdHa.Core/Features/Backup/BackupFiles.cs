@@ -84,7 +84,7 @@ internal sealed class BackupFiles(string snapshotPath)
     }
 
     /// <summary>Returns the path of a temporary folder for a backup in progress.</summary>
-    public static string NewPart(string folder) => Path.Combine(folder, $".{Guid.NewGuid():N}{PartExtension}");
+    public static string NewTemporaryFolder(string folder) => Path.Combine(folder, $".{Guid.NewGuid():N}{PartExtension}");
 
     /// <summary>
     /// Writes the files that accompany a snapshot: the backup record, the topology, the CA certificate and the manifests.
@@ -93,7 +93,7 @@ internal sealed class BackupFiles(string snapshotPath)
     /// <param name="ca">The CA certificate, or null if it could not be read from any host.</param>
     /// <param name="manifests">The manifest texts, by member name.</param>
     /// <exception cref="EtcdStagingException">A file cannot be written.</exception>
-    public static void Describe(string folder, EtcdBackup backup, string? ca, IReadOnlyDictionary<string, string> manifests)
+    public static void WriteMetadata(string folder, EtcdBackup backup, string? ca, IReadOnlyDictionary<string, string> manifests)
     {
         var files = new StagingFiles(folder);
         WriteRecord(folder, backup);
@@ -154,7 +154,7 @@ internal sealed class BackupFiles(string snapshotPath)
     /// cannot be verified.
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
-    public static bool IsComplete(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path =>
+    public static bool IsIntact(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path =>
     {
         if (backup.IsEncrypted)
         {

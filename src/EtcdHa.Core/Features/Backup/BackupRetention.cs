@@ -10,12 +10,12 @@ namespace EtcdHa.Core.Features.Backup;
 internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Weekly)
 {
     /// <summary>Returns the backups to delete. The policy applies to each cluster separately.</summary>
-    /// <param name="isWhole">Checks the integrity of a backup that is recorded as verified. The newest intact backup is always kept. If a
+    /// <param name="isComplete">Checks the integrity of a backup that is recorded as verified. The newest intact backup is always kept. If a
     /// cluster has no intact backup, all of its backups are kept.</param>
-    public IReadOnlyList<EtcdBackup> Outdated(IEnumerable<EtcdBackup> backups, Func<EtcdBackup, bool> isWhole)
-        => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId).SelectMany(g => OutdatedOf([.. g], isWhole))];
+    public IReadOnlyList<EtcdBackup> SelectForDeletion(IEnumerable<EtcdBackup> backups, Func<EtcdBackup, bool> isComplete)
+        => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId).SelectMany(g => SelectForDeletionInCluster([.. g], isComplete))];
 
-    private EtcdBackup[] OutdatedOf(EtcdBackup[] backups, Func<EtcdBackup, bool> isWhole)
+    private EtcdBackup[] SelectForDeletionInCluster(EtcdBackup[] backups, Func<EtcdBackup, bool> isComplete)
     {
         Dictionary<string, bool> known = [];
         EtcdBackup[] older = [.. backups.Skip(Math.Max(1, Last))];
@@ -33,7 +33,7 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         ];
 
         bool IsReliable(EtcdBackup backup)
-            => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isWhole(backup);
+            => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isComplete(backup);
 
         // A backup is verified again before it replaces the other backups of its period. The only backup of a period is not read.
         IEnumerable<EtcdBackup> NewestOfEach(int count, Func<DateTime, string> period)

@@ -99,7 +99,7 @@ internal sealed class BackupSchedule(ClusterContext context)
             members.Select(m => context.Hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
 
         // If the hosts differ, take the schedule that deletes the fewest backups.
-        EtcdBackupScheduleSettings? schedule = found.Where(host => host?.IsOn == true).Select(host => host!.Settings)
+        EtcdBackupScheduleSettings? schedule = found.Where(host => host?.IsEnabled == true).Select(host => host!.Settings)
             .MaxBy(s => s?.KeepLast);
         return schedule is null ? current : Record(current, schedule);
     }
@@ -187,10 +187,10 @@ internal sealed class BackupSchedule(ClusterContext context)
     // A wrong clock can date a backup in the future. Such a backup must not hide the real latest backup.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
-        EtcdBackupScheduleState state = !found.IsOn ? EtcdBackupScheduleState.Missing
+        EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing
             : found.HasFailed ? EtcdBackupScheduleState.Failing
             : EtcdBackupScheduleState.Ok;
-        string reason = !found.IsOn ? "the timer is not running" : found.Words ?? "the backup has not run yet";
+        string reason = !found.IsEnabled ? "the timer is not running" : found.StatusMessage ?? "the backup has not run yet";
         IEnumerable<ScheduledBackup> own = found.Backups.Where(b => found.ClusterId is null || b.ClusterId == found.ClusterId);
         return new EtcdBackupScheduleHost(member, state, reason)
         {

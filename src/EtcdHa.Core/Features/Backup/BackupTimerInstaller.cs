@@ -47,7 +47,7 @@ internal static class BackupTimerInstaller
 
     private static IReadOnlyList<StepChange> Decide(IReadOnlyList<StepChange> files, ScheduledBackups found)
     {
-        string reason = !found.IsOn ? "the timer is not running or not enabled"
+        string reason = !found.IsEnabled ? "the timer is not running or not enabled"
             : files.Any(c => c.Change != EtcdChange.Unchanged) ? "the timer's files are out of date"
             : !found.IsLoaded ? "systemd has not loaded the timer's files"
             : "";

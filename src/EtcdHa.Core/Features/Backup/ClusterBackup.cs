@@ -24,18 +24,18 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     /// <summary>Takes a backup. A failure leaves no partial backup behind.</summary>
     /// <param name="path">An absolute path: either the snapshot file, ending in <c>.db</c>, or a folder in which a name is
     /// generated.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>: the error of the last member that was
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>: the error of the last member that was
     /// tried.</exception>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task<EtcdBackup> TakeAsync(string path, CancellationToken cancellationToken)
     {
         if (IsFile(path))
         {
-            RequireFree(new BackupFiles(path));
+            RequireNotExists(new BackupFiles(path));
         }
 
         ClusterView view = await context.ObserveAsync([], cancellationToken);
-        EtcdQuorumMember[] order = Order(view);
+        EtcdQuorumMember[] order = OrderSources(view);
         return await WriteAsync(path, part => SaveAsync(view, order, part, cancellationToken), cancellationToken);
     }
 
@@ -46,8 +46,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     /// <param name="folder">The absolute path of the destination folder.</param>
     /// <param name="count">The number of intact backups to download.</param>
     /// <param name="brought">Receives each backup, newest first.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdScheduledBackupMissing</c>: no host has a scheduled backup.</exception>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>ScheduledBackupNotFound</c>: no host has a scheduled backup.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> brought, CancellationToken cancellationToken)
     {
         var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
@@ -69,7 +69,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         ];
         if (newest.Length == 0)
         {
-            throw new EtcdClusterException(EtcdError.EtcdScheduledBackupMissing, string.Join(", ", sources)) { Subject = context.Topology };
+            throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
         // A manual restore resets the revision, so always download the most recent backup by time as well.
@@ -139,7 +139,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             context.Events.Warning(e.Message);
             return new ClusterView
             {
-                Quorum = new EtcdQuorum { Topology = context.Topology, Members = [], IsListKnown = false },
+                Quorum = new EtcdQuorum { Topology = context.Topology, Members = [], IsMemberListKnown = false },
                 Hosts = new Dictionary<string, HostEtcd>(),
             };
         }
@@ -152,7 +152,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     {
         bool isFile = IsFile(path);
         string folder = isFile ? Path.GetDirectoryName(path)! : path;
-        string part = BackupFiles.NewPart(folder);
+        string part = BackupFiles.NewTemporaryFolder(folder);
         bool isSaved = false;
         try
         {
@@ -165,7 +165,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             backup = backup with { Images = [.. found.Images.Values.OrderBy(i => i.Member, StringComparer.Ordinal)] };
             return Complete(part, isFile ? new(path) : BackupFiles.NewIn(folder, backup), backup, found).Read()!;
         }
-        catch (EtcdStagingException e) when (e.Id == EtcdError.EtcdSnapshotNotRenamed)
+        catch (EtcdStagingException e) when (e.Id == EtcdError.SnapshotRenameFailed)
         {
             isSaved = true;
             BackupFiles.Keep(part);
@@ -190,8 +190,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         string snapshot = Path.Combine(part, SnapshotName);
         try
         {
-            BackupFiles.Describe(part, backup, found.Ca, found.Manifests);
-            RequireFree(files);
+            BackupFiles.WriteMetadata(part, backup, found.Ca, found.Manifests);
+            RequireNotExists(files);
             FileRetry.MoveFolder(part, files.Folder);
             snapshot = Path.Combine(files.Folder, SnapshotName);
             FileRetry.Move(snapshot, files.SnapshotPath);
@@ -204,18 +204,18 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     }
 
     // Prefer the leader, which has the latest commits. Any healthy member is equally current: it just answered a linearizable read.
-    private EtcdQuorumMember[] Order(ClusterView view)
+    private EtcdQuorumMember[] OrderSources(ClusterView view)
     {
         EtcdQuorumMember[] able =
         [
             .. view.Quorum.Members.Where(m => m.Health?.MemberId is not null && sources.Any(s => s.Name == m.Member?.Name))
-                .OrderByDescending(m => m.Service == EtcdMemberService.Serving).ThenByDescending(m => m.IsLeader)
+                .OrderByDescending(m => m.ServingState == EtcdServingState.Serving).ThenByDescending(m => m.IsLeader)
                 .ThenByDescending(m => m.Health?.RaftAppliedIndex),
         ];
         if (able.Length == 0)
         {
             string why = string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("etcd does not answer"));
-            throw new EtcdClusterException(EtcdError.EtcdSnapshotFailed, string.Join(", ", sources), why) { Subject = context.Topology };
+            throw new EtcdClusterException(EtcdError.SnapshotFailed, string.Join(", ", sources), why) { Subject = context.Topology };
         }
 
         foreach (string alarm in view.Alarms)
@@ -234,7 +234,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         {
             EtcdMember member = order[i].Member!;
             DateTimeOffset time = context.Clock.GetUtcNow();
-            if (order[i].Service != EtcdMemberService.Serving)
+            if (order[i].ServingState != EtcdServingState.Serving)
             {
                 context.Events.Warning($"{member} has no quorum. If the other members continued without it, its data is out of date.");
             }
@@ -246,13 +246,13 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot saved = await SnapshotDownload.SaveAsync(
                     context.Etcd, context.Topology, member, path, Report, cancellationToken);
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
-                bool isDifferent = snapshot.LiveProof == EtcdSnapshotProof.Different;
+                bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
                 // An unhealthy member may have stale data, so use it only if this snapshot is damaged. If only two members are healthy and
                 // their data differs, there is no majority, so keep the leader's snapshot.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
-                    && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].Service == EtcdMemberService.Serving)))
+                    && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))
                 {
                     FileRetry.Delete(path);
                     continue;
@@ -278,14 +278,14 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         context.Events.Progress(member, "Checking the snapshot");
         EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
-            : throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, member, "its checksum does not match the file on the host");
+            : throw new EtcdClusterException(EtcdError.SnapshotCorrupt, member, "its checksum does not match the file on the host");
     }
 
     private async Task<EtcdSnapshot> CheckAsync(
         ClusterView view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
     {
         EtcdSnapshot snapshot = await SnapshotVerifier.CompareAsync(context.Etcd, view, read, context.Events.Warning, cancellationToken);
-        if (snapshot.LiveProof == EtcdSnapshotProof.Different)
+        if (snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch)
         {
             context.Events.Warning(
                 $"The data of {member} differs from that of other members, so its backup is not marked as verified.");
@@ -313,18 +313,18 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     // A host that is down only causes a warning, because it must not prevent the backup.
     private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
-        string authorityPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
+        string caPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
         var found = new HostFiles();
-        RunEvents told = context.Events with
+        RunEvents reported = context.Events with
         {
             HostFailed = (member, error) => context.Events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
         };
-        await context.With(told).ForEachHostAsync(context.Topology.Members, async (member, token) =>
+        await context.With(reported).ForEachHostAsync(context.Topology.Members, async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenAsync(member, token);
-            HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, authorityPath]);
+            HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, caPath]);
             HostAnswer answer = await session.QueryAsync([texts, KubeletFacts.Query], token);
-            if (answer.Of(texts).TryGetValue(authorityPath, out string? ca))
+            if (answer.Of(texts).TryGetValue(caPath, out string? ca))
             {
                 found.Ca = ca;
             }
@@ -342,7 +342,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         return found;
     }
 
-    private static void RequireFree(BackupFiles files)
+    private static void RequireNotExists(BackupFiles files)
     {
         if (files.Exist)
         {
@@ -351,7 +351,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     }
 
     private static EtcdStagingException Unwritable(string path, Exception e)
-        => new(e, EtcdError.EtcdSnapshotUnwritable, path, e.Message) { Subject = path };
+        => new(e, EtcdError.SnapshotUnwritable, path, e.Message) { Subject = path };
 
     private sealed class HostFiles
     {

@@ -25,9 +25,9 @@ internal static class EncryptedSnapshot
     /// <param name="certificatePaths">The recipients' certificates, in PEM or DER. The private key of any recipient can decrypt the
     /// file.</param>
     /// <param name="progress">Receives the number of bytes read so far.</param>
-    /// <exception cref="EtcdCertificateException"><c>RecipientUnusable</c>: a file contains no certificate, or the certificate's key is not
+    /// <exception cref="EtcdCertificateException"><c>RecipientCertificateInvalid</c>: a file contains no certificate, or the certificate's key is not
     /// RSA.</exception>
-    /// <exception cref="EtcdStagingException"><c>SnapshotInvalid</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotInvalid</c>, <c>SnapshotUnwritable</c>.</exception>
     public static async Task EncryptAsync(
         string path, string target, IEnumerable<string> certificatePaths, Action<long> progress, CancellationToken cancellationToken)
     {
@@ -62,9 +62,9 @@ internal static class EncryptedSnapshot
     /// <param name="keyPath">The private key, in PEM.</param>
     /// <param name="passphrase">The passphrase of the key, or null if the key is not encrypted.</param>
     /// <param name="progress">Receives the number of bytes written so far.</param>
-    /// <exception cref="EtcdCertificateException"><c>RecipientKeyUnusable</c>.</exception>
-    /// <exception cref="EtcdStagingException"><c>SnapshotNotDecrypted</c>: the file is not an encrypted snapshot, or was encrypted for
-    /// another key; <c>SnapshotInvalid</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <exception cref="EtcdCertificateException"><c>RecipientKeyInvalid</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotDecryptionFailed</c>: the file is not an encrypted snapshot, or was encrypted for
+    /// another key; <c>SnapshotInvalid</c>, <c>SnapshotUnwritable</c>.</exception>
     public static Task DecryptAsync(
         string path, string target, string keyPath, SecureString? passphrase, Action<long> progress, CancellationToken cancellationToken)
     {
@@ -81,7 +81,7 @@ internal static class EncryptedSnapshot
                 }
                 catch (Exception e) when (e is EndOfStreamException or CryptoException)
                 {
-                    throw new EtcdStagingException(e, EtcdError.SnapshotNotDecrypted, path, "the file is truncated or damaged")
+                    throw new EtcdStagingException(e, EtcdError.SnapshotDecryptionFailed, path, "the file is truncated or damaged")
                     { Subject = path };
                 }
             },
@@ -103,7 +103,7 @@ internal static class EncryptedSnapshot
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException)
         {
-            throw new EtcdCertificateException(e, EtcdError.RecipientUnusable, path, e.Message) { Subject = path };
+            throw new EtcdCertificateException(e, EtcdError.RecipientCertificateInvalid, path, e.Message) { Subject = path };
         }
     }
 
@@ -122,13 +122,13 @@ internal static class EncryptedSnapshot
             }
 
             throw new EtcdCertificateException(
-                EtcdError.RecipientKeyUnusable, path, "the file contains no PEM private key")
+                EtcdError.RecipientKeyInvalid, path, "the file contains no PEM private key")
             { Subject = path };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException or CryptoException)
         {
             // The parser's message is omitted, because it may quote the key file.
-            throw new EtcdCertificateException(e, EtcdError.RecipientKeyUnusable, path, "the key is unreadable or the passphrase is wrong")
+            throw new EtcdCertificateException(e, EtcdError.RecipientKeyInvalid, path, "the key is unreadable or the passphrase is wrong")
             {
                 Subject = path,
             };
@@ -145,7 +145,7 @@ internal static class EncryptedSnapshot
         catch (Exception e) when (e is CmsException or IOException or ArgumentException or InvalidCastException)
         {
             string why = e is CmsException ? e.Message : "the file was not encrypted by Protect-EtcdSnapshot or openssl cms";
-            throw new EtcdStagingException(e, EtcdError.SnapshotNotDecrypted, path, why) { Subject = path };
+            throw new EtcdStagingException(e, EtcdError.SnapshotDecryptionFailed, path, why) { Subject = path };
         }
     }
 

@@ -14,7 +14,7 @@ internal static class SafetySnapshot
     };
 
     /// <param name="without">A member that must not be the source of the snapshot, or null to allow any member.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>.</exception>
     public static async Task SaveAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(context.Topology, cancellationToken);
@@ -26,7 +26,7 @@ internal static class SafetySnapshot
         if (saved.Findings is [{ } damage, ..])
         {
             FileRetry.TryDelete(path);
-            throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, source, damage);
+            throw new EtcdClusterException(EtcdError.SnapshotCorrupt, source, damage);
         }
 
         context.Events.Verbose($"Saved a snapshot of {source} as {path}.");
@@ -37,7 +37,7 @@ internal static class SafetySnapshot
     }
 
     /// <summary>Calls <see cref="SaveAsync"/>, and turns a failure into an error that recommends -SkipSnapshot.</summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdNotSaved</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>SafetySnapshotFailed</c>.</exception>
     public static async Task SaveOrRefuseAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
     {
         try
@@ -46,7 +46,7 @@ internal static class SafetySnapshot
         }
         catch (EtcdHaException e)
         {
-            throw new EtcdClusterException(e, EtcdError.EtcdNotSaved, without ?? (object)context.Topology, e.Message);
+            throw new EtcdClusterException(e, EtcdError.SafetySnapshotFailed, without ?? (object)context.Topology, e.Message);
         }
     }
 }

@@ -29,7 +29,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     /// <param name="hasChecksum">False if the database lacks the trailing checksum that etcd's restore expects.</param>
     /// <param name="progress">Receives the number of bytes uploaded so far.</param>
-    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotNotBooted</c>: etcd does not start from the snapshot, or no etcd
+    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotBootFailed</c>: etcd does not start from the snapshot, or no etcd
     /// is running on the host.</exception>
     public async Task<BootedSnapshot> RunAsync(
         RemoteFile file, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
@@ -42,10 +42,10 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         try
         {
             RemoteOutput begun = await session.RunAsync(
-                "prepare the snapshot test", Begin(own.Id, file.Length), ShortTime, cancellationToken);
+                "prepare the snapshot test", PrepareScript(own.Id, file.Length), ShortTime, cancellationToken);
             begun.ThrowIfNotWritten();
             await file.UploadAsync(session, $"{_folder}/snapshot.db", progress, cancellationToken);
-            RemoteOutput answer = await session.RunAsync("start etcd with the snapshot", Boot(hasChecksum), LongTime, cancellationToken);
+            RemoteOutput answer = await session.RunAsync("start etcd with the snapshot", BootScript(hasChecksum), LongTime, cancellationToken);
             return answer.ExitCode == 0 ? Read(answer.Answer) : throw NotBooted(RemoteText.LastLines(answer.ErrorOutput.Span));
         }
         finally
@@ -54,12 +54,12 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         }
     }
 
-    private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotNotBooted, session.HostName, why) { Subject = member };
+    private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotBootFailed, session.HostName, why) { Subject = member };
 
     // If the workstation disconnects, the host deletes the directory 15 minutes after the last write. If the host reboots first, the next
     // snapshot test deletes it. The binaries are copied before the upload, because the member may exit during the upload and its process ID
     // may be reused.
-    private string Begin(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
+    private string PrepareScript(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
         needed={{(2 * length) + SpareBytes}}
         mkdir -p -- /var/lib/etcdha
@@ -86,7 +86,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     // The script avoids "endpoint health", which fails if the snapshot contains an alarm. It shortens the election timeout, because a
     // single member has no peers to wait for. It waits for the socket, because a client that connects too early waits a full second.
-    private string Boot(bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
+    private string BootScript(bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
         pid= timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
         {{PosixShell.AtExit($"[ -z \"$pid\" ] || kill \"$pid\" 2>/dev/null || :; wait; rm -rf -- {_folder}")}}
@@ -98,12 +98,12 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         try
         {
             using var json = JsonDocument.Parse(answer.Value("hash") ?? "");
-            JsonElement told = json.RootElement[0].GetProperty("HashKV");
+            JsonElement reported = json.RootElement[0].GetProperty("HashKV");
             return new(
                 answer.Value("version")!,
                 new(
-                    told.GetProperty("hash").GetUInt32(), told.GetProperty("compact_revision").GetInt64(),
-                    told.GetProperty("header").GetProperty("revision").GetInt64()),
+                    reported.GetProperty("hash").GetUInt32(), reported.GetProperty("compact_revision").GetInt64(),
+                    reported.GetProperty("header").GetProperty("revision").GetInt64()),
                 long.Parse(answer.Value("keys") ?? "", CultureInfo.InvariantCulture));
         }
         catch (Exception e) when (e is JsonException or FormatException or KeyNotFoundException)

@@ -14,8 +14,8 @@ internal static class SnapshotDownload
     /// <param name="path">The output file. The file must not exist, and its folder must exist.</param>
     /// <param name="progress">Receives the number of bytes received so far and the total size.</param>
     /// <returns>A description of the snapshot, including any damage found in the member's database.</returns>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public static async Task<EtcdSnapshot> SaveAsync(
         IEtcdClusterClient health, EtcdTopology topology, EtcdMember member, string path, Action<long, long>? progress,
         CancellationToken cancellationToken)
@@ -29,9 +29,9 @@ internal static class SnapshotDownload
                 // Read the file back, to verify what was actually written to disk.
                 using FileStream file = File.OpenRead(part);
                 saved = SnapshotReader.Read(file, path, cancellationToken);
-                return saved.Findings.All(f => f.Fault > EtcdSnapshotFault.SealBroken) ? Task.CompletedTask
+                return saved.Findings.All(f => f.Fault > EtcdSnapshotFault.ChecksumMismatch) ? Task.CompletedTask
                     : throw new EtcdClusterException(
-                        EtcdError.EtcdSnapshotDamaged, member, "its checksum does not match the checksum that etcd sent");
+                        EtcdError.SnapshotCorrupt, member, "its checksum does not match the checksum that etcd sent");
             });
         return saved!;
     }

@@ -8,7 +8,7 @@ internal static class SnapshotFile
     /// <param name="path">The output file. The file must not exist, and its folder must exist.</param>
     /// <param name="write">Writes the content to the stream.</param>
     /// <param name="check">Receives the path of the temporary file, and throws if the file must be discarded.</param>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>, <c>EtcdSnapshotNotRenamed</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>, <c>SnapshotRenameFailed</c>.</exception>
     public static async Task WriteAsync(string path, Func<Stream, Task> write, Func<string, Task> check)
     {
         string part = $"{path}.{Guid.NewGuid():N}.part";
@@ -37,7 +37,7 @@ internal static class SnapshotFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, EtcdError.EtcdSnapshotUnwritable, path, e.Message) { Subject = path };
+            throw new EtcdStagingException(e, EtcdError.SnapshotUnwritable, path, e.Message) { Subject = path };
         }
 
         try
@@ -52,5 +52,5 @@ internal static class SnapshotFile
 
     /// <summary>The error for a complete snapshot that stays under a temporary name. Its subject is that name.</summary>
     public static EtcdStagingException NotRenamed(string kept, string target, Exception cause)
-        => new(cause, EtcdError.EtcdSnapshotNotRenamed, kept, target, cause.Message.TrimEnd('.'));
+        => new(cause, EtcdError.SnapshotRenameFailed, kept, target, cause.Message.TrimEnd('.'));
 }

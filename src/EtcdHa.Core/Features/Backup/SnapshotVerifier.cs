@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Backup;
 internal static class SnapshotVerifier
 {
     /// <summary>Reads a snapshot file without contacting the cluster.</summary>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnreadable</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>.</exception>
     public static EtcdSnapshot Read(string path, CancellationToken cancellationToken)
     {
         using FileStream file = Open(path);
@@ -22,7 +22,7 @@ internal static class SnapshotVerifier
     /// <summary>Compares a snapshot's data with each healthy member, at the snapshot's revision.</summary>
     /// <param name="snapshot">The result of reading the snapshot file.</param>
     /// <param name="warn">Receives a warning if a minority of the members differs from the snapshot.</param>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnreadable</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>.</exception>
     public static async Task<EtcdSnapshot> CompareAsync(
         IEtcdClusterClient health, ClusterView view, EtcdSnapshot snapshot, Action<string> warn, CancellationToken cancellationToken)
     {
@@ -34,7 +34,7 @@ internal static class SnapshotVerifier
         long revision = RevisionOf(snapshot);
         EtcdTopology topology = view.Quorum.Topology;
         EtcdMember[] members =
-            [.. view.Quorum.Members.Where(m => m.Service == EtcdMemberService.Serving).Select(m => m.Member).OfType<EtcdMember>()];
+            [.. view.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Member).OfType<EtcdMember>()];
         async Task<EtcdDataHash?> QueryAsync(EtcdMember member, long of)
         {
             try
@@ -50,31 +50,31 @@ internal static class SnapshotVerifier
         // For the revision that it has just compacted to, a member returns the hash from before the compaction. That hash covers history
         // that the snapshot no longer has, so it is ignored. etcd reports the compact revision -1 if it has never compacted.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
-        EtcdDataHash[] told =
+        EtcdDataHash[] reported =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
-        Dictionary<long, uint?> own = told.Select(h => h.CompactRevision).Distinct().ToDictionary(
+        Dictionary<long, uint?> own = reported.Select(h => h.CompactRevision).Distinct().ToDictionary(
             c => c, c => HashOf(snapshot, c, cancellationToken));
-        EtcdDataHash? newest = told.Length == 0 && members.Length > 0 ? await QueryAsync(members[0], 0) : null;
-        int others = told.Count(h => h.Hash != own[h.CompactRevision]);
-        bool areFew = others * 2 < told.Length;
+        EtcdDataHash? newest = reported.Length == 0 && members.Length > 0 ? await QueryAsync(members[0], 0) : null;
+        int others = reported.Count(h => h.Hash != own[h.CompactRevision]);
+        bool areFew = others * 2 < reported.Length;
         if (others > 0 && areFew)
         {
-            warn($"{others} of {told.Length} members have data that differs from the snapshot and from the other members. "
+            warn($"{others} of {reported.Length} members have data that differs from the snapshot and from the other members. "
                 + "Run Compare-EtcdData to find them.");
         }
 
-        bool isAhead = newest?.Newest < revision || newest?.CompactRevision < snapshot.CompactRevision;
+        bool isAhead = newest?.LatestRevision < revision || newest?.CompactRevision < snapshot.CompactRevision;
         return snapshot with
         {
-            LiveProof = isAhead || (others > 0 && !areFew) ? EtcdSnapshotProof.Different
-                : told.Length > 0 ? EtcdSnapshotProof.Proven
-                : newest?.CompactRevision >= revision ? EtcdSnapshotProof.NoLongerPossible
-                : EtcdSnapshotProof.Unknown,
+            HashCheck = isAhead || (others > 0 && !areFew) ? EtcdSnapshotHashCheck.Mismatch
+                : reported.Length > 0 ? EtcdSnapshotHashCheck.Match
+                : newest?.CompactRevision >= revision ? EtcdSnapshotHashCheck.Compacted
+                : EtcdSnapshotHashCheck.Unknown,
         };
     }
 
     /// <summary>Starts a temporary etcd from a snapshot on a member's host, checks its data, and stops it.</summary>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnreadable</c>, <c>SnapshotAuthEnabled</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>, <c>SnapshotAuthEnabled</c>.</exception>
     /// <exception cref="EtcdHostException">See <see cref="SnapshotBoot.RunAsync"/>.</exception>
     /// <exception cref="EtcdSshException">The host cannot be reached.</exception>
     public static async Task<EtcdSnapshotBoot> BootAsync(
@@ -92,18 +92,18 @@ internal static class SnapshotVerifier
         void Describe(long came) => events.Progress(
             member,
             came < file.Length ? $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(file.Length)}" : "Starting etcd with the snapshot");
-        BootedSnapshot told = await new SnapshotBoot(session, topology, member).RunAsync(
+        BootedSnapshot reported = await new SnapshotBoot(session, topology, member).RunAsync(
             RemoteFile.Of(file, snapshot.Sha256), hasChecksum: snapshot.Findings.Count == 0, Describe, cancellationToken);
         return new()
         {
             Member = member.Name,
-            Version = told.Version,
-            Revision = told.Hash.Newest,
-            Keys = told.Keys,
-            DataHash = told.Hash.Hash,
+            Version = reported.Version,
+            Revision = reported.Hash.LatestRevision,
+            Keys = reported.Keys,
+            DataHash = reported.Hash.Hash,
             // An etcd that has never stored a key is at revision 1.
-            IsSameData = told.Hash.Newest == Math.Max(1, RevisionOf(snapshot)) && told.Keys == snapshot.Keys
-                && told.Hash.Hash == HashOf(snapshot, told.Hash.CompactRevision, cancellationToken),
+            HasSameData = reported.Hash.LatestRevision == Math.Max(1, RevisionOf(snapshot)) && reported.Keys == snapshot.Keys
+                && reported.Hash.Hash == HashOf(snapshot, reported.Hash.CompactRevision, cancellationToken),
             Duration = Stopwatch.GetElapsedTime(start),
         };
     }
@@ -131,7 +131,7 @@ internal static class SnapshotVerifier
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, EtcdError.EtcdSnapshotUnreadable, path, e.Message);
+            throw new EtcdStagingException(e, EtcdError.SnapshotUnreadable, path, e.Message);
         }
     }
 }

@@ -16,25 +16,25 @@ internal sealed class CaProbes(
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
-    public bool AreBoth => staying is not null && going is not null;
+    public bool HasBothCas => staying is not null && going is not null;
 
     /// <returns>One result for each port and each CA whose key is available.</returns>
     /// <exception cref="EtcdConnectionException">A port does not answer, or presents an untrusted certificate.</exception>
-    public async Task<IReadOnlyList<EtcdAuthorityProbe>> QueryAsync(EtcdMember member, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<EtcdCaProbe>> QueryAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(AnswerTime);
-        var asked =
+        var requested =
             from url in new[] { member.ClientUrl(topology), member.PeerUrl(topology) }
             from client in new[] { (IsStaying: true, Credentials: staying), (IsStaying: false, Credentials: going) }
             where client.Credentials is not null
             select (Url: url, client.IsStaying, client.Credentials);
         try
         {
-            return await Task.WhenAll(asked.Select(async client => new EtcdAuthorityProbe
+            return await Task.WhenAll(requested.Select(async client => new EtcdCaProbe
             {
                 Url = client.Url,
-                IsStaying = client.IsStaying,
+                IsTargetCa = client.IsStaying,
                 IsAccepted = await QueryAsync(member, new Uri(client.Url), client.Credentials, limit.Token),
             }));
         }
@@ -56,7 +56,7 @@ internal sealed class CaProbes(
         try
         {
             using var direct = CancellationTokenSource.CreateLinkedTokenSource(limit);
-            direct.CancelAfter(HealthProbe.DirectTime);
+            direct.CancelAfter(HealthProbe.DirectTimeout);
             return await EtcdConnection.IsAcceptedAsync(new EtcdEndpoint(url), client, direct.Token);
         }
         catch (EtcdConnectionException)

@@ -1,6 +1,6 @@
 using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
-using static EtcdHa.EtcdAuthorityPass;
+using static EtcdHa.EtcdCaRotationPhase;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
@@ -21,18 +21,18 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     protected override ValueTask CloseAsync() => Rotator.DisposeAsync();
 
     /// <summary>Returns the phases for the observed state. Has no side effects.</summary>
-    /// <exception cref="EtcdClusterException"><c>AuthorityPassRefused</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public IReadOnlyList<Phase> PhasesOf(RotationState state) => state switch
     {
-        { HasEnded: true } => [DeleteOldKey() with { Pending = StagedCaFiles, Apply = _ => Rotator.DeleteStagedFiles() }],
+        { IsCleanupOnly: true } => [DeleteOldKey() with { Pending = StagedCaFiles, Apply = _ => Rotator.DeleteStagedFiles() }],
         { IsLockedOut: true } => [.. Start(state), .. ReplaceExpiredCa(state)],
         _ =>
         [
             .. Start(state),
             .. RotationOrder.Of(state.Begun, request.Pass, request.IsRollback).SelectMany(pass => pass switch
             {
-                Trust => TrustBothCas(state),
-                Leaves => ReissueCertificates(state),
+                TrustBoth => TrustBothCas(state),
+                Reissue => ReissueCertificates(state),
                 _ => RemoveOutgoingCa(state),
             }),
         ],
@@ -41,12 +41,12 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     protected override Task<RotationState> ObserveAsync(CancellationToken cancellationToken) => Rotator.ObserveAsync(cancellationToken);
 
     protected override ProcedurePlan Plan(RotationState state) => new(
-        state.HasEnded ? $"Finish the CA rotation of {Topology}"
+        state.IsCleanupOnly ? $"Finish the CA rotation of {Topology}"
             : request.IsRollback ? $"Roll back the CA rotation of {Topology}"
             : $"Replace the certificate authority of {Topology}",
         PhasesOf(state))
     {
-        Lock = state.HasEnded ? ProcedurePlan.NoHosts : null,
+        Lock = state.IsCleanupOnly ? ProcedurePlan.NoHosts : null,
     };
 
     private Phase[] Start(RotationState state) =>
@@ -82,7 +82,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         new("trust-both-cas", "Restart one member at a time with both CAs, and verify that it accepts clients of both")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", "restart etcd, unless it trusts both CAs already"),
-            Apply = token => Rotator.TrustAsync(Trust, areCutOff: false, token),
+            Apply = token => Rotator.TrustAsync(TrustBoth, areCutOff: false, token),
         },
         CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state),
     ];
@@ -98,11 +98,11 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
         // A host that was added to the topology after the first pass still has only one CA.
         CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state)
-            .When(request.Pass == Leaves && state.IsBeforeSigning),
+            .When(request.Pass == Reissue && state.IsBeforeSigning),
 
         // An API server must trust a CA before that CA signs member certificates. During a rollback, all API servers still trust the old
         // CA, unless it was already removed.
-        RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldDropped)),
+        RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldCaRemoved)),
         new Phase("keep-old-key", "Keep the old CA's key on its host for a rollback")
         {
             Pending = OnMembers($"copy ca.key, if the host has it, to {Rotator.OldKeyPath}"),
@@ -111,7 +111,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         new("switch-signer", $"Make {Target} the signing CA")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}, and ca.key on the host that holds it"),
-            Apply = token => Rotator.PlaceCaAsync(Leaves, token),
+            Apply = token => Rotator.PlaceCaAsync(Reissue, token),
         },
         new("reissue-certificates", "Reissue the members' certificates without a restart, and verify that they are served")
         {
@@ -125,15 +125,15 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-certificates", $"Verify that no member uses a certificate of {Outgoing}, and that no unknown client is connected")
         {
-            Preconditions = request.IsRollback || state.Begun is null or Trust ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
-            Verify = token => Rotator.RequireReadyToDropAsync(state, token),
+            Preconditions = request.IsRollback || state.Begun is null or TrustBoth ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
+            Verify = token => Rotator.RequireReadyToRemoveCaAsync(state, token),
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state)
-            .When(request.Pass == Drop || state.Begun == Drop),
+            .When(request.Pass == RemoveOldCa || state.Begun == RemoveOldCa),
         new("remove-outgoing-ca", $"Restart one member at a time with only {Target}, and verify that it rejects {Outgoing}")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it rejects {Outgoing} already"),
-            Apply = token => Rotator.TrustAsync(Drop, areCutOff: false, token),
+            Apply = token => Rotator.TrustAsync(RemoveOldCa, areCutOff: false, token),
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy only {Target} to the control plane", state),
 
@@ -154,7 +154,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         new("restart-all-members", "Restart all members together, and wait until they are healthy")
         {
             Pending = OnMembers("restart etcd"),
-            Apply = token => Rotator.TrustAsync(Drop, areCutOff: true, token),
+            Apply = token => Rotator.TrustAsync(RemoveOldCa, areCutOff: true, token),
             Verify = Rotator.RequireHealthyAsync,
         },
         CopyToControlPlane("copy-remaining-ca", "Copy the new CA to the control plane", state),

@@ -31,22 +31,22 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     private readonly CertificateRenewal _renewal = new(context);
     private readonly ControlPlaneHosts _controlPlane = new(context);
 
-    public string MemberCaPath => _files.OfMember;
+    public string MemberCaPath => _files.MemberCaPath;
 
-    public string ApiServerCaPath => _files.OfApiServer;
+    public string ApiServerCaPath => _files.ApiServerCaPath;
 
     public string OldKeyPath => _oldKey.Path;
 
-    /// <exception cref="EtcdClusterException"><c>AuthorityPassRefused</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public async Task<RotationState> ObserveAsync(CancellationToken cancellationToken)
     {
-        if (_rotation.HasEnded)
+        if (_rotation.IsCleanupPending)
         {
-            return new() { HasEnded = true };
+            return new() { IsCleanupOnly = true };
         }
 
         // A pass that is out of order is refused before any connection to the control plane.
-        EtcdAuthorityPass? begun = _rotation.Begun;
+        EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Pass, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
         bool isLockedOut = await IsLockedOutAsync(cancellationToken);
@@ -68,7 +68,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             Begun = begun,
             HasStagedCa = _folder.Files.Exists(_folder.CaCertificatePath),
             HasOldKey = begun is null ? _folder.Files.Exists(_folder.CaKeyPath) : _rotation.HasOldKey,
-            WasOldDropped = _rotation.WasOldDropped,
+            WasOldCaRemoved = _rotation.WasOldDropped,
             IsOutgoingExpired = CertificateDocument.TryRead(_rotation.OutgoingPem, out _)?.NotAfter < context.Clock.GetUtcNow(),
             IsLockedOut = isLockedOut,
             UnknownClients = unknown,
@@ -83,7 +83,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             () => quorumGuard.ObserveAsync([], cancellationToken), now => now.Quorum.Problems.Count == 0, cancellationToken);
         if (view.Quorum.Problems is { Count: > 0 } problems)
         {
-            throw new EtcdClusterException(EtcdError.ClusterNotRight, context.Topology, string.Join("; ", problems));
+            throw new EtcdClusterException(EtcdError.CaRotationClusterUnhealthy, context.Topology, string.Join("; ", problems));
         }
     }
 
@@ -95,19 +95,19 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await ObserveCertificatesAsync(cancellationToken);
         }
 
-        await ForEachAsync(RequireOwnCaAsync, cancellationToken);
+        await ForEachAsync(RequireKnownCasAsync, cancellationToken);
         foreach (ControlPlaneHost host in state.ControlPlane)
         {
-            await RequireOwnCaAsync(host, cancellationToken);
+            await RequireKnownCasAsync(host, cancellationToken);
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>ClientsUnknown</c>: the next pass would lock these clients out.</exception>
+    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>: the next pass would lock these clients out.</exception>
     public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
-        : throw new EtcdClusterException(EtcdError.ClientsUnknown, context.Topology, string.Join(", ", unknownClients));
+        : throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
 
-    /// <exception cref="EtcdHaException"><c>CertificateAuthorityKeyMissing</c>, <c>ClientsUnknown</c>,
-    /// <c>AuthorityNotProven</c>.</exception>
+    /// <exception cref="EtcdHaException"><c>CaKeyMissing</c>, <c>UnknownClientsConnected</c>,
+    /// <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToSignAsync(RotationState state, CancellationToken cancellationToken)
     {
         if (state.IsBeforeSigning)
@@ -116,26 +116,26 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
 
         // During a rollback, every client still trusts the old CA, unless it was already removed.
-        if (!request.IsRollback || state.WasOldDropped)
+        if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
         }
 
         if (state.IsBeforeSigning)
         {
-            using RotationVerifier verification = Verifier(EtcdAuthorityPass.Trust);
+            using RotationVerifier verification = Verifier(EtcdCaRotationPhase.TrustBoth);
             await ForEachAsync((member, _, token) => verification.RequireAsync(member, TimeSpan.Zero, token), cancellationToken);
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>ClientsUnknown</c>, <c>AuthorityNotProven</c>.</exception>
-    public async Task RequireReadyToDropAsync(RotationState state, CancellationToken cancellationToken)
+    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
+    public async Task RequireReadyToRemoveCaAsync(RotationState state, CancellationToken cancellationToken)
     {
         await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
-        if (OldLeaves(await ObserveCertificatesAsync(cancellationToken)).FirstOrDefault() is { } old)
+        if (OutdatedCertificates(await ObserveCertificatesAsync(cancellationToken)).FirstOrDefault() is { } old)
         {
             string why = $"{string.Join(", ", old)}: not signed by the target CA, or not served by etcd yet";
-            throw new EtcdClusterException(EtcdError.AuthorityNotProven, old.Key, why);
+            throw new EtcdClusterException(EtcdError.CaVerificationFailed, old.Key, why);
         }
     }
 
@@ -144,7 +144,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     {
         var trusted = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await ForEachAsync(
-            async (member, session, token) => trusted[member.Name] = await RotationFiles.ReadAsync(session, _files.OfMember, token),
+            async (member, session, token) => trusted[member.Name] = await RotationFiles.ReadAsync(session, _files.MemberCaPath, token),
             cancellationToken);
         string cas = string.Concat(context.Topology.Members.SelectMany(m => Pem.Certificates(trusted[m.Name]))
             .Select(der => Pem.Write(Pem.Certificate, der)).Distinct());
@@ -163,7 +163,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         cancellationToken);
 
     public Task EndRecordUnlessBegunAsync(CancellationToken cancellationToken)
-        => _rotation.Begun is null ? OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken)
+        => _rotation.CurrentPhase is null ? OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken)
             : Task.CompletedTask;
 
     public Task CreateCaAsync(CancellationToken cancellationToken) => _rotation.BeginAsync(
@@ -175,19 +175,19 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     /// earlier run already restarted it.
     /// </summary>
     /// <param name="areCutOff">Whether the members reject all clients. If so, they all restart together.</param>
-    public async Task TrustAsync(EtcdAuthorityPass pass, bool areCutOff, CancellationToken cancellationToken)
+    public async Task TrustAsync(EtcdCaRotationPhase pass, bool areCutOff, CancellationToken cancellationToken)
     {
-        await ForEachAsync(RequireOwnCaAsync, cancellationToken);
+        await ForEachAsync(RequireKnownCasAsync, cancellationToken);
         Enter(pass);
         using RotationVerifier verification = Verifier(pass);
-        var done = new ConcurrentBag<EtcdAuthorityUpdate>();
+        var done = new ConcurrentBag<EtcdCaRotationResult>();
         await ForEachAsync(
             async (member, session, token) =>
             {
                 (_, IReadOnlyList<StepChange> changes) = await _files.CompareAsync(member, session, token);
-                (IReadOnlyList<EtcdAuthorityProbe> seen, string? wrong) = await verification.TryAsync(member, token);
+                (IReadOnlyList<EtcdCaProbe> seen, string? wrong) = await verification.TryAsync(member, token);
                 bool hasRead = verification.CanProbeBothCas
-                    || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.OfMember), token);
+                    || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.MemberCaPath), token);
                 if (wrong is null && hasRead && changes.All(c => c.Change == EtcdChange.Unchanged))
                 {
                     done.Add(Row(pass, session, member, [.. changes.Select(c => c.ToResult())], seen));
@@ -206,7 +206,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             HostSession session = await context.Hosts.OpenAsync(member, token);
             EtcdStepResult[] placed = await _files.PlaceAsync(member, session, token);
             EtcdMemberRestart restart = await MemberRestart.RunAsync(quorumGuard, session, context.Topology, member, token);
-            IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
+            IReadOnlyList<EtcdCaProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
             context.Events.Verbose($"{member}: trusts the expected CAs");
             context.Events.Detail(Row(pass, session, member, [.. placed, .. restart.Steps], seen));
         }
@@ -219,8 +219,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     {
         foreach (ControlPlaneHost host in state.ControlPlane)
         {
-            await RequireOwnCaAsync(host, cancellationToken);
-            host.Client.RequireServed((await host.Client.RenewAsync(host.Member, cancellationToken, replaceAuthority: true)).Answers);
+            await RequireKnownCasAsync(host, cancellationToken);
+            host.Client.RequireServed((await host.Client.RenewAsync(host.Member, cancellationToken, replaceCa: true)).Answers);
         }
     }
 
@@ -228,7 +228,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
 
     /// <summary>Writes the CA files of a pass to the members' hosts, without restarting etcd.</summary>
-    public Task PlaceCaAsync(EtcdAuthorityPass pass, CancellationToken cancellationToken)
+    public Task PlaceCaAsync(EtcdCaRotationPhase pass, CancellationToken cancellationToken)
     {
         Enter(pass);
         return ForEachAsync(_files.PlaceAsync, cancellationToken);
@@ -238,13 +238,13 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public async Task ReissueAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
-        ILookup<string, string> old = OldLeaves(found);
+        ILookup<string, string> old = OutdatedCertificates(found);
         var renewed = new List<EtcdCertificateRenewal>();
         await _renewal.RenewAllAsync(
             [.. found.Where(m => old.Contains(m.Member.Name)).Select(m => m with { Names = [.. old[m.Member.Name]] })],
             renewed.Add, cancellationToken);
-        using RotationVerifier verification = Verifier(EtcdAuthorityPass.Leaves);
-        var done = new ConcurrentBag<EtcdAuthorityUpdate>();
+        using RotationVerifier verification = Verifier(EtcdCaRotationPhase.Reissue);
+        var done = new ConcurrentBag<EtcdCaRotationResult>();
         await ForEachAsync(
             async (member, session, token) =>
             {
@@ -255,8 +255,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                         Action = "Renew certificate", Target = r.Path, Change = r.Status, Reason = "signed by the old CA",
                     }),
                 ];
-                IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
-                done.Add(Row(EtcdAuthorityPass.Leaves, session, member, steps, seen));
+                IReadOnlyList<EtcdCaProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
+                done.Add(Row(EtcdCaRotationPhase.Reissue, session, member, steps, seen));
             },
             cancellationToken);
         Report(done);
@@ -265,7 +265,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     /// <summary>Replaces an expired CA and all its certificates. They can be verified only after the members have restarted.</summary>
     public async Task ReplaceAllAsync(CancellationToken cancellationToken)
     {
-        await PlaceCaAsync(EtcdAuthorityPass.Drop, cancellationToken);
+        await PlaceCaAsync(EtcdCaRotationPhase.RemoveOldCa, cancellationToken);
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
         await ForEachAsync((member, _, token) => _renewal.ReplaceAsync(found.First(m => m.Member == member), token), cancellationToken);
     }
@@ -284,7 +284,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     public Task DeleteStagedFiles()
     {
-        _rotation.Forget();
+        _rotation.DeleteFiles();
         return Task.CompletedTask;
     }
 
@@ -353,10 +353,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 }
             },
             cancellationToken);
-        HashSet<IPAddress> known = [.. request.KnownClients, .. ClientConnections.OwnAddresses()];
+        HashSet<IPAddress> known = [.. request.KnownClients, .. ClientConnections.WorkstationAddresses()];
         foreach (ControlPlaneHost host in controlPlane)
         {
-            known.UnionWith(await host.Session.QueryAsync(ClientConnections.OwnQuery(context.Topology.ClientPort), cancellationToken));
+            known.UnionWith(await host.Session.QueryAsync(ClientConnections.OutgoingQuery(context.Topology.ClientPort), cancellationToken));
         }
 
         return
@@ -385,7 +385,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         _rotation.RequireKey(context.Topology);
     }
 
-    private void Enter(EtcdAuthorityPass pass)
+    private void Enter(EtcdCaRotationPhase pass)
     {
         _rotation.Enter(pass, context.Topology);
         context.Etcd.ReloadCredentials();
@@ -394,46 +394,46 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     private Task<IReadOnlyList<MemberRenewal>> ObserveCertificatesAsync(CancellationToken cancellationToken)
         => _renewal.ObserveAsync(context.Topology.Members, KubeadmCertificates.LeafNames, null, cancellationToken, mustSign: false);
 
-    private async Task RequireOwnCaAsync(ControlPlaneHost host, CancellationToken cancellationToken)
+    private async Task RequireKnownCasAsync(ControlPlaneHost host, CancellationToken cancellationToken)
     {
-        if (!await _files.AreOwnAsync(host.Session, _files.OfApiServer, cancellationToken))
+        if (!await _files.TrustsOnlyKnownCasAsync(host.Session, _files.ApiServerCaPath, cancellationToken))
         {
-            throw new EtcdHostException(EtcdError.ClientAuthorityDiffers, host.Name, _files.OfApiServer);
+            throw new EtcdHostException(EtcdError.ClientCaMismatch, host.Name, _files.ApiServerCaPath);
         }
     }
 
     // Returns, by member name, the certificates that the target CA did not sign or that etcd does not serve yet.
-    private ILookup<string, string> OldLeaves(IReadOnlyList<MemberRenewal> found)
+    private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;
         return found.SelectMany(m => m.Files, (m, file) => (m.Member.Name, File: file))
-            .Where(f => f.File.AuthoritySha256 != signer || f.File.Findings.Any(x => x.State == EtcdCertificateState.ServedDiffers))
+            .Where(f => f.File.CaSha256 != signer || f.File.Findings.Any(x => x.State == EtcdCertificateState.ServedMismatch))
             .ToLookup(f => f.Name, f => f.File.Name);
     }
 
-    private async Task RequireOwnCaAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
+    private async Task RequireKnownCasAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
-        if (!await _files.AreOwnAsync(session, _files.OfMember, cancellationToken))
+        if (!await _files.TrustsOnlyKnownCasAsync(session, _files.MemberCaPath, cancellationToken))
         {
-            throw new EtcdHostException(EtcdError.HostAuthorityDiffers, session.HostName, _files.OfMember) { Subject = member };
+            throw new EtcdHostException(EtcdError.HostCaMismatch, session.HostName, _files.MemberCaPath) { Subject = member };
         }
     }
 
-    private RotationVerifier Verifier(EtcdAuthorityPass pass) => new(context, pass, _rotation);
+    private RotationVerifier Verifier(EtcdCaRotationPhase pass) => new(context, pass, _rotation);
 
     // Reports the results in the order of the topology's members.
-    private void Report(IReadOnlyCollection<EtcdAuthorityUpdate> done)
+    private void Report(IReadOnlyCollection<EtcdCaRotationResult> done)
         => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(context.Events.Detail);
 
-    private EtcdAuthorityUpdate Row(
-        EtcdAuthorityPass pass, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
-        IReadOnlyList<EtcdAuthorityProbe> probes) => new()
+    private EtcdCaRotationResult Row(
+        EtcdCaRotationPhase pass, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
+        IReadOnlyList<EtcdCaProbe> probes) => new()
         {
             Topology = context.Topology,
             Member = member,
             StagingPath = context.StagingPath,
             HostName = session.HostName,
-            Pass = pass,
+            Phase = pass,
             Status = ChangeSummary.Of(steps),
             Steps = steps,
             Probes = probes,

@@ -14,7 +14,7 @@ internal static class ClientConnections
         => Query("from", string.Create(CultureInfo.InvariantCulture, $"[0-9A-F]*:{port:X4} \\([0-9A-F]*\\):[0-9A-F]*"));
 
     /// <summary>Returns a query for the local addresses from which the host is connected to the given remote port.</summary>
-    public static HostQuery<IReadOnlyList<IPAddress>> OwnQuery(int port)
+    public static HostQuery<IReadOnlyList<IPAddress>> OutgoingQuery(int port)
         => Query("own", string.Create(CultureInfo.InvariantCulture, $"\\([0-9A-F]*\\):[0-9A-F]* [0-9A-F]*:{port:X4}"));
 
     // State 01 is an established connection.
@@ -23,7 +23,7 @@ internal static class ClientConnections
         answer => [.. answer.Values(name).Select(ListeningSocket.ReadAddress).Distinct()]);
 
     /// <summary>Returns the workstation's addresses. The module's own connections to the members come from these.</summary>
-    public static IEnumerable<IPAddress> OwnAddresses()
+    public static IEnumerable<IPAddress> WorkstationAddresses()
         => NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses).Select(a => a.Address);
 
     /// <summary>Returns the connected clients that are neither known nor on a loopback address. Has no side effects.</summary>

@@ -42,7 +42,7 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
 
     /// <summary>Restarts the API servers that are not running or started before the CA file changed, and verifies all of them. An
     /// API server that an interrupted run has restarted is only verified.</summary>
-    /// <exception cref="EtcdHostException"><c>ApiServerLastReady</c>, and the errors of
+    /// <exception cref="EtcdHostException"><c>ApiServerAvailabilityAtRisk</c>, and the errors of
     /// <see cref="ApiServerHost.RestartAsync"/>.</exception>
     public async Task RestartAsync(string caFile, CancellationToken cancellationToken)
     {

@@ -12,10 +12,10 @@ namespace EtcdHa.Core.Features.CaRotation;
 internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder, StagedRotation rotation, OperationLog log)
 {
     /// <summary>The path of the CA file that a member trusts.</summary>
-    public string OfMember { get; } = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
+    public string MemberCaPath { get; } = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
     /// <summary>The path of the CA file that an API server uses to verify the members.</summary>
-    public string OfApiServer { get; } =
+    public string ApiServerCaPath { get; } =
         UnixPath.Join(topology.ControlPlaneCertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
     /// <summary>Returns the text of a file on a host, or an empty string if the file does not exist.</summary>
@@ -28,7 +28,7 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     /// </summary>
     public async Task<bool> HasExpiredAsync(HostSession session, CancellationToken cancellationToken)
     {
-        HostQuery<string> trusted = TextOf(OfMember);
+        HostQuery<string> trusted = TextOf(MemberCaPath);
         var clock = new HostQuery<long>(
             "date '+now|%s'", answer => long.TryParse(answer.Value("now"), out long now) ? now : throw answer.Unreadable());
         HostAnswer answer = await session.QueryAsync([trusted, clock], cancellationToken);
@@ -40,7 +40,7 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     /// <summary>
     /// Checks that a host trusts only CAs that the staging folder knows. The rotation would remove any other CA and lock out its clients.
     /// </summary>
-    public async Task<bool> AreOwnAsync(HostSession session, string path, CancellationToken cancellationToken)
+    public async Task<bool> TrustsOnlyKnownCasAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
         string? staged = folder.Files.ReadText(folder.CaCertificatePath);
         HashSet<string> own = [.. Ids(rotation.OutgoingPem), .. Ids(rotation.TargetPem), .. Ids(staged ?? "")];

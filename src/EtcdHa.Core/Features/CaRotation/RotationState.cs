@@ -6,10 +6,10 @@ namespace EtcdHa.Core.Features.CaRotation;
 internal sealed record RotationState
 {
     /// <summary>The pass that was started last; null if no rotation is in progress.</summary>
-    public EtcdAuthorityPass? Begun { get; init; }
+    public EtcdCaRotationPhase? Begun { get; init; }
 
     /// <summary>Whether the rotation is complete except for deleting the old CA's files from the staging folder.</summary>
-    public bool HasEnded { get; init; }
+    public bool IsCleanupOnly { get; init; }
 
     /// <summary>Whether the staging folder has the CA certificate. If not, the certificate must be copied from the hosts.</summary>
     public bool HasStagedCa { get; init; } = true;
@@ -18,7 +18,7 @@ internal sealed record RotationState
     public bool HasOldKey { get; init; } = true;
 
     /// <summary>Whether the old CA may already have been removed from a host.</summary>
-    public bool WasOldDropped { get; init; }
+    public bool WasOldCaRemoved { get; init; }
 
     /// <summary>Whether the CA that is being replaced has expired.</summary>
     public bool IsOutgoingExpired { get; init; }
@@ -32,5 +32,5 @@ internal sealed record RotationState
     public IReadOnlyList<ControlPlaneHost> ControlPlane { get; init; } = [];
 
     /// <summary>Whether the target CA has not started to sign certificates yet.</summary>
-    public bool IsBeforeSigning => Begun is null or EtcdAuthorityPass.Trust;
+    public bool IsBeforeSigning => Begun is null or EtcdCaRotationPhase.TrustBoth;
 }

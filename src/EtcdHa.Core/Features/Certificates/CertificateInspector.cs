@@ -18,10 +18,10 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
     /// <param name="host">Resolves the SSH target of the member's host.</param>
     /// <param name="directFirst">Whether to try a direct connection to the ports first. If false, only SSH is used.</param>
     /// <exception cref="EtcdHaException">The host could not be inspected.</exception>
-    public async Task AtMemberAsync(
-        EtcdFoundCertificate place, Func<ResolvedSshTarget> host, bool directFirst, Action<EtcdFoundCertificate> found)
+    public async Task InspectMemberAsync(
+        EtcdCertificateStatus place, Func<ResolvedSshTarget> host, bool directFirst, Action<EtcdCertificateStatus> found)
     {
-        Task<IReadOnlyList<ShownCertificate>> shown =
+        Task<IReadOnlyList<PresentedCertificate>> shown =
             new ServedCertificates(connector, directFirst).ReadAsync(place.Topology, place.Member!, host, limit);
         ObservedCertificates? files = null;
         try
@@ -32,7 +32,7 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
         }
         finally
         {
-            foreach (EtcdFoundCertificate row in MemberCertificates.Join(place, files, await shown, review))
+            foreach (EtcdCertificateStatus row in MemberCertificates.Join(place, files, await shown, review))
             {
                 found(row);
             }
@@ -41,16 +41,16 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
 
     /// <summary>Reports the certificate files that an API server uses to connect to etcd.</summary>
     /// <exception cref="EtcdHaException">The host could not be inspected.</exception>
-    public async Task AtApiServerAsync(EtcdFoundCertificate place, ResolvedSshTarget target, Action<EtcdFoundCertificate> found)
+    public async Task InspectApiServerAsync(EtcdCertificateStatus place, ResolvedSshTarget target, Action<EtcdCertificateStatus> found)
     {
         await using HostSession session = await HostSession.OpenAsync(connector, target, null, limit, log);
         HostCertificates files = Files(place, target, EtcdCertificateSource.ControlPlane);
-        foreach (EtcdFoundCertificate row in await files.OfApiServerAsync(session, limit))
+        foreach (EtcdCertificateStatus row in await files.OfApiServerAsync(session, limit))
         {
             found(row);
         }
     }
 
-    private HostCertificates Files(EtcdFoundCertificate place, ResolvedSshTarget target, EtcdCertificateSource source)
+    private HostCertificates Files(EtcdCertificateStatus place, ResolvedSshTarget target, EtcdCertificateSource source)
         => new(review, place with { Source = source, HostName = target.ToString() });
 }

@@ -56,7 +56,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         if (mustSign && !authority.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
         {
             throw new EtcdCertificateException(
-                EtcdError.CertificateAuthorityKeyMissing, _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
+                EtcdError.CaKeyMissing, _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
         }
 
         var found = new ConcurrentDictionary<string, MemberRenewal>(StringComparer.Ordinal);
@@ -82,7 +82,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             {
                 foreach (EtcdMember other in renewals.Skip(i + 1).Select(r => r.Member))
                 {
-                    events.HostFailed(other, new EtcdClusterException(EtcdError.MemberNotDisturbed, other, member.Name));
+                    events.HostFailed(other, new EtcdClusterException(EtcdError.MemberSkipped, other, member.Name));
                 }
 
                 throw new HostsFailedException();
@@ -104,7 +104,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         StageTopology(renewal.Member);
         StagedRequests requests = _folder.Requests(context.Topology, renewal.Member);
         return _folder.MissingCertificates(renewal.Member).Count > 0
-            ? requests.EnsureAsync(CertificateReplacement.Wrong, cancellationToken)
+            ? requests.EnsureAsync(CertificateReplacement.Invalid, cancellationToken)
             : requests.RenewAsync(renewal.Names, cancellationToken);
     }
 
@@ -113,13 +113,13 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     /// that was healthy before is healthy.
     /// </summary>
     /// <returns>One row per certificate.</returns>
-    /// <exception cref="EtcdCertificateException"><c>CertificateNotServed</c>: the process that listens on the port does not read these
+    /// <exception cref="EtcdCertificateException"><c>CertificateNotReloaded</c>: the process that listens on the port does not read these
     /// files.</exception>
-    /// <exception cref="EtcdTimeoutException"><c>RenewalNotProven</c>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>RenewalVerificationFailed</c>.</exception>
     public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         EtcdMember member = renewal.Member;
-        await MakeAsync(renewal, cancellationToken);
+        await IssueAsync(renewal, cancellationToken);
         Dictionary<string, CertificateDocument> made = renewal.Names.ToDictionary(name => name, name => Staged(member, name)!);
         using EtcdClientCredentials client = ClientOf(renewal);
         var access = new EtcdAccess(client, AnswerTimeout);
@@ -155,7 +155,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     /// </summary>
     public async Task ReplaceAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
-        await MakeAsync(renewal, cancellationToken);
+        await IssueAsync(renewal, cancellationToken);
         await PlaceAsync(await context.Hosts.OpenAsync(renewal.Member, cancellationToken), renewal, cancellationToken);
     }
 
@@ -173,19 +173,19 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
-        EtcdFoundCertificate place = HostCertificates.PlaceOf(session, context.Topology, member);
+        EtcdCertificateStatus place = HostCertificates.TemplateFor(session, context.Topology, member);
         var review = new CertificateReview(context.Clock.GetUtcNow(), within ?? TimeSpan.Zero);
-        Task<IReadOnlyList<ShownCertificate>> shown = ShownAsync(member, cancellationToken);
+        Task<IReadOnlyList<PresentedCertificate>> shown = ReadPresentedAsync(member, cancellationToken);
         ObservedCertificates seen = await new HostCertificates(review, place).OfMemberAsync(session, cancellationToken);
-        RequirePlaces(session, member, seen);
+        RequireExpectedPaths(session, member, seen);
         RequireTrust(session, member, authority, seen);
-        EtcdFoundCertificate[] files =
+        EtcdCertificateStatus[] files =
         [
             .. MemberCertificates.Join(place, seen, await shown, review)
                 .Where(row => row.Source == EtcdCertificateSource.Host && row.Name != KubeadmCertificates.CaName),
         ];
         string[] desired =
-            [.. KubeadmCertificates.LeafNames.Where(name => names.Contains(name) && (within is null || IsWrong(files, name)))];
+            [.. KubeadmCertificates.LeafNames.Where(name => names.Contains(name) && (within is null || NeedsRenewal(files, name)))];
         RenewalSource source = !_folder.HasExternalCa(member) ? RenewalSource.Ca
             : IsImported(member, files) ? RenewalSource.Imported
             : RenewalSource.Requests;
@@ -196,14 +196,14 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
         if (desired.Contains(KubeadmCertificates.PeerName))
         {
-            RequireSources(member, seen.Sources);
+            RequireSourceAddressesInSans(member, seen.Sources);
         }
 
-        WarnOfLostNames(member, files, desired);
+        WarnAboutDroppedSans(member, files, desired);
         return new MemberRenewal(member, desired, files, seen.IsEtcdRunning) { Source = source };
     }
 
-    private async Task MakeAsync(MemberRenewal renewal, CancellationToken cancellationToken)
+    private async Task IssueAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
         StageTopology(renewal.Member);
         if (renewal.Source == RenewalSource.Ca)
@@ -222,31 +222,31 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    private static bool IsWrong(EtcdFoundCertificate[] files, string name) => files.First(f => f.Name == name).Findings
-        .Any(f => f.State is not (EtcdCertificateState.CaEndsFirst or EtcdCertificateState.BundleLeftover));
+    private static bool NeedsRenewal(EtcdCertificateStatus[] files, string name) => files.First(f => f.Name == name).Findings
+        .Any(f => f.State is not (EtcdCertificateState.CaExpiresFirst or EtcdCertificateState.MultipleCas));
 
     // Checks that the externally signed certificates are complete and valid, and that at least one is not on the host yet.
-    private bool IsImported(EtcdMember member, EtcdFoundCertificate[] files)
+    private bool IsImported(EtcdMember member, EtcdCertificateStatus[] files)
         => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
     // The staged certificate may be older than the host's if another workstation has renewed it since.
-    private bool IsNew(EtcdMember member, EtcdFoundCertificate[] files, string name)
+    private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
-        EtcdFoundCertificate there = files.First(f => f.Name == name);
+        EtcdCertificateStatus there = files.First(f => f.Name == name);
         return staged?.Sha256 != there.Sha256 && !(there.NotBefore > staged?.NotBefore);
     }
 
     // If etcd reads its certificates from other paths, a renewal would have no effect.
-    private void RequirePlaces(HostSession session, EtcdMember member, ObservedCertificates seen)
+    private void RequireExpectedPaths(HostSession session, EtcdMember member, ObservedCertificates seen)
     {
         string[] others =
             [.. seen.Rows.Where(r => r.Path != UnixPath.Join(context.Topology.CertificatesDirectory, r.Name + ".crt")).Select(r => r.Path)];
         if (others.Length > 0)
         {
             throw new EtcdHostException(
-                EtcdError.CertificatesElsewhere, session.HostName, string.Join(", ", others), context.Topology.CertificatesDirectory)
+                EtcdError.CertificatesDirectoryMismatch, session.HostName, string.Join(", ", others), context.Topology.CertificatesDirectory)
             { Subject = member };
         }
     }
@@ -272,7 +272,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
         while (await poll.NextAsync(cancellationToken));
         string names = string.Join(", ", refusing.Select(m => m.Name));
-        throw new EtcdCertificateException(EtcdError.PeerCertificateRefused, member, names) { Subject = member };
+        throw new EtcdCertificateException(EtcdError.PeerCertificateRejected, member, names) { Subject = member };
     }
 
     // An unreachable member does not count as a rejection.
@@ -297,11 +297,11 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair authority, ObservedCertificates seen)
     {
         string signer = CertificateDocument.TryRead(authority.CertificatePem, out _)!.Sha256;
-        EtcdFoundCertificate[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.CaName)];
+        EtcdCertificateStatus[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.CaName)];
         if (CertificateDocument.ReadAll(seen.CaPem).Count(ca => ca?.Sha256 == signer) < files.Length)
         {
             string paths = string.Join(", ", files.Select(f => f.Path));
-            throw new EtcdHostException(EtcdError.RenewalAuthorityDiffers, session.HostName, paths, _folder.CaCertificatePath)
+            throw new EtcdHostException(EtcdError.RenewalCaMismatch, session.HostName, paths, _folder.CaCertificatePath)
             {
                 Subject = member,
             };
@@ -309,17 +309,17 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     // etcd checks a peer's source address against the SANs of the peer's certificate (listener_tls.go).
-    private void RequireSources(EtcdMember member, IReadOnlyList<string> sources)
+    private void RequireSourceAddressesInSans(EtcdMember member, IReadOnlyList<string> sources)
     {
         CertificateProfile peer = KubeadmCertificates.LeafOf(context.Topology, member, KubeadmCertificates.PeerName);
         string missing = string.Join(", ", sources.Except(peer.AlternativeNames.Select(n => n.Value)));
         if (missing.Length > 0)
         {
-            throw new EtcdCertificateException(EtcdError.PeerSourceMissing, member, missing) { Subject = member };
+            throw new EtcdCertificateException(EtcdError.PeerSourceAddressNotInSan, member, missing) { Subject = member };
         }
     }
 
-    private void WarnOfLostNames(EtcdMember member, EtcdFoundCertificate[] files, string[] names)
+    private void WarnAboutDroppedSans(EtcdMember member, EtcdCertificateStatus[] files, string[] names)
     {
         string lost = string.Join(", ", files.Where(f => names.Contains(f.Name)).SelectMany(f => f.SubjectAlternativeName.Except(
             KubeadmCertificates.LeafOf(context.Topology, member, f.Name).AlternativeNames.Select(n => n.Value))).Distinct());
@@ -339,7 +339,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
-        return (renewal.Names.Contains(Name) ? null : ClientCertificateFiles.ForTheMoment(_folder, context.Topology, renewal.Member, Name))
+        return (renewal.Names.Contains(Name) ? null : ClientCertificateFiles.CreateTemporary(_folder, context.Topology, renewal.Member, Name))
             ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 
@@ -372,11 +372,11 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);
         while (true)
         {
-            IReadOnlyList<ShownCertificate> shown = await ShownAsync(member, cancellationToken);
+            IReadOnlyList<PresentedCertificate> shown = await ReadPresentedAsync(member, cancellationToken);
             IReadOnlyList<EtcdEndpointHealth> rows = await Probe.CheckAllAsync(context.Topology, access, cancellationToken);
             var serials = shown.Where(s => s.Pem is not null)
                 .ToDictionary(s => s.Name, s => CertificateDocument.TryRead(s.Pem!, out _)?.SerialNumber ?? "");
-            ShownCertificate? other = shown.FirstOrDefault(
+            PresentedCertificate? other = shown.FirstOrDefault(
                 s => s.Pem is not null && made.TryGetValue(s.Name, out CertificateDocument? file) && file.SerialNumber != serials[s.Name]);
             string? why = shown.Where(s => s.Pem is null).Select(s => $"{s.Url} presents no certificate: {s.Problem}")
                 .Concat(rows.Where(r => canAnswer && r.Member!.Name == member.Name && r.MemberId is null)
@@ -392,30 +392,30 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             if (other is not null && poll.Elapsed >= ServedTimeout)
             {
                 throw new EtcdCertificateException(
-                    EtcdError.CertificateNotServed, member, other.Url, serials[other.Name], made[other.Name].SerialNumber)
+                    EtcdError.CertificateNotReloaded, member, other.Url, serials[other.Name], made[other.Name].SerialNumber)
                 { Subject = member };
             }
 
             if (!await poll.NextAsync(cancellationToken))
             {
                 throw new EtcdTimeoutException(
-                    EtcdError.RenewalNotProven, member, context.Settings.HealthTimeout.TotalSeconds, why)
+                    EtcdError.RenewalVerificationFailed, member, context.Settings.HealthTimeout.TotalSeconds, why)
                 { Subject = member };
             }
         }
     }
 
-    private async Task<IReadOnlyList<ShownCertificate>> ShownAsync(EtcdMember member, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<PresentedCertificate>> ReadPresentedAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(AnswerTimeout + HealthProbe.DirectTime);
+        limit.CancelAfter(AnswerTimeout + HealthProbe.DirectTimeout);
         return await Served.ReadAsync(context.Topology, member, () => context.Hosts.TargetOf(member), limit.Token);
     }
 
     private EtcdCertificateRenewal Row(
         HostSession session, MemberRenewal renewal, string name, CertificateDocument certificate, string? servedSerial)
     {
-        EtcdFoundCertificate old = renewal.Files.First(f => f.Name == name);
+        EtcdCertificateStatus old = renewal.Files.First(f => f.Name == name);
         return new EtcdCertificateRenewal
         {
             Topology = context.Topology,

@@ -9,15 +9,15 @@ internal static class MemberCertificates
     /// <param name="place">A template row with the values that all rows share.</param>
     /// <param name="files">The certificate files on the host, or null if the host could not be inspected.</param>
     /// <param name="shown">The certificates that the member's ports presented.</param>
-    public static IEnumerable<EtcdFoundCertificate> Join(
-        EtcdFoundCertificate place, ObservedCertificates? files, IReadOnlyList<ShownCertificate> shown, CertificateReview review)
+    public static IEnumerable<EtcdCertificateStatus> Join(
+        EtcdCertificateStatus place, ObservedCertificates? files, IReadOnlyList<PresentedCertificate> shown, CertificateReview review)
     {
-        EtcdFoundCertificate[] served = [.. shown.Select(Served)];
+        EtcdCertificateStatus[] served = [.. shown.Select(Served)];
         return served.Concat(files?.Rows.Select(file => Compared(file, Array.Find(served, s => s.Name == file.Name))) ?? []);
 
-        EtcdFoundCertificate Served(ShownCertificate one)
+        EtcdCertificateStatus Served(PresentedCertificate one)
         {
-            EtcdFoundCertificate row = place with
+            EtcdCertificateStatus row = place with
             {
                 Source = EtcdCertificateSource.Served,
                 Name = one.Name,
@@ -31,14 +31,14 @@ internal static class MemberCertificates
     }
 
     // etcd rereads its certificate files for each connection. If a port serves a different certificate, the process reads other files.
-    private static EtcdFoundCertificate Compared(EtcdFoundCertificate file, EtcdFoundCertificate? served)
+    private static EtcdCertificateStatus Compared(EtcdCertificateStatus file, EtcdCertificateStatus? served)
         => served?.Sha256 is null ? file : file with
         {
             ServedSerialNumber = served.SerialNumber,
             Findings = file.Sha256 is null || file.Sha256 == served.Sha256 ? file.Findings :
             [
                 .. file.Findings,
-                new(EtcdCertificateState.ServedDiffers,
+                new(EtcdCertificateState.ServedMismatch,
                     $"{served.Path} serves a different certificate: serial number {served.SerialNumber}, "
                     + $"but the file has {file.SerialNumber}"),
             ],

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Features.Certificates;
 /// <param name="Files">The current certificates on the host, one per file.</param>
 /// <param name="IsEtcdRunning">Whether etcd is running, and must therefore serve the new certificates.</param>
 internal sealed record MemberRenewal(
-    EtcdMember Member, IReadOnlyList<string> Names, IReadOnlyList<EtcdFoundCertificate> Files, bool IsEtcdRunning)
+    EtcdMember Member, IReadOnlyList<string> Names, IReadOnlyList<EtcdCertificateStatus> Files, bool IsEtcdRunning)
 {
     /// <summary>The source of the new certificates.</summary>
     public RenewalSource Source { get; init; }

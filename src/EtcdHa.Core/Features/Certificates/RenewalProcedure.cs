@@ -48,7 +48,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
     private readonly CertificateRenewal _renewal;
     private readonly ControlPlaneHosts _controlPlane;
 
-    /// <exception cref="EtcdTopologyException"><c>KeyAlgorithmOfAll</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>KeyAlgorithmIsClusterWide</c>.</exception>
     public RenewalProcedure(ClusterContext context, RenewalRequest request)
         : base(context)
     {
@@ -56,7 +56,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             && !KubeadmCertificates.LeafNames.Except(request.Names).Any();
         if (request.KeyAlgorithm is { } algorithm && !isAll)
         {
-            throw new EtcdTopologyException(EtcdError.KeyAlgorithmOfAll, algorithm.KubeadmName()) { Subject = algorithm };
+            throw new EtcdTopologyException(EtcdError.KeyAlgorithmIsClusterWide, algorithm.KubeadmName()) { Subject = algorithm };
         }
 
         (_request, _desired) = (request, request.ApplyTo(Topology));

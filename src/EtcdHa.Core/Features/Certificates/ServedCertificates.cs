@@ -17,13 +17,13 @@ internal sealed class ServedCertificates(ISshConnector connector, bool directFir
     /// <summary>Reads the certificates of both ports. If a port fails or times out, its result contains the error message.</summary>
     /// <param name="host">Resolves the SSH target of the member's host.</param>
     /// <param name="limit">Stops the wait for an answer.</param>
-    public async Task<IReadOnlyList<ShownCertificate>> ReadAsync(
+    public async Task<IReadOnlyList<PresentedCertificate>> ReadAsync(
         EtcdTopology topology, EtcdMember member, Func<ResolvedSshTarget> host, CancellationToken limit)
         => await Task.WhenAll(
             ReadAsync(KubeadmCertificates.ServerName, member.ClientUrl(topology), host, limit),
             ReadAsync(KubeadmCertificates.PeerName, member.PeerUrl(topology), host, limit));
 
-    private async Task<ShownCertificate> ReadAsync(string name, string url, Func<ResolvedSshTarget> host, CancellationToken limit)
+    private async Task<PresentedCertificate> ReadAsync(string name, string url, Func<ResolvedSshTarget> host, CancellationToken limit)
     {
         string? problem = null;
         if (directFirst)
@@ -31,7 +31,7 @@ internal sealed class ServedCertificates(ISshConnector connector, bool directFir
             try
             {
                 using var direct = CancellationTokenSource.CreateLinkedTokenSource(limit);
-                direct.CancelAfter(HealthProbe.DirectTime);
+                direct.CancelAfter(HealthProbe.DirectTimeout);
                 return new(name, url, null, await ServedCertificate.ReadAsync(new EtcdEndpoint(new Uri(url)), null, direct.Token), null);
             }
             catch (EtcdConnectionException e)
@@ -66,4 +66,4 @@ internal sealed class ServedCertificates(ISshConnector connector, bool directFir
 /// <param name="From">The SSH target that tunneled the connection, or null for a direct connection.</param>
 /// <param name="Pem">The certificate that the port presented, or null if it presented none.</param>
 /// <param name="Problem">The reason why no certificate could be read.</param>
-internal sealed record ShownCertificate(string Name, string Url, string? From, string? Pem, string? Problem);
+internal sealed record PresentedCertificate(string Name, string Url, string? From, string? Pem, string? Problem);

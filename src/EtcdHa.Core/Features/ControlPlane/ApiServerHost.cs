@@ -65,18 +65,18 @@ internal sealed class ApiServerHost(
         }
     }
 
-    /// <exception cref="EtcdHostException"><c>ApiServerNotRestarted</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerManualRestartRequired</c>.</exception>
     public void RequireRestartable()
     {
         if (RestartObstacle is { } obstacle)
         {
-            throw new EtcdHostException(EtcdError.ApiServerNotRestarted, HostName, obstacle) { Subject = HostName };
+            throw new EtcdHostException(EtcdError.ApiServerManualRestartRequired, HostName, obstacle) { Subject = HostName };
         }
     }
 
     /// <summary>Restarts the API server and waits until the new process is ready.</summary>
-    /// <exception cref="EtcdHostException"><c>ApiServerNotRestarted</c>, <c>ApiServerManifestChanged</c>,
-    /// <c>ApiServerNotBack</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerManualRestartRequired</c>, <c>ApiServerManifestChanged</c>,
+    /// <c>ApiServerRestartTimeout</c>.</exception>
     public async Task<EtcdStepResult[]> RestartAsync(CancellationToken cancellationToken)
     {
         await InspectAsync(cancellationToken);
@@ -89,17 +89,17 @@ internal sealed class ApiServerHost(
 
     /// <summary>Waits until the API server is ready with the manifest from the last inspection.</summary>
     /// <param name="old">The old API server processes, which must have exited.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerNotBack</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerRestartTimeout</c>.</exception>
     public async Task RequireReadyAsync(IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
     {
         if (await WaitAsync(Found.Manifest!.Servers, old, cancellationToken) is { } why)
         {
-            throw NotBack(why);
+            throw RestartTimeout(why);
         }
     }
 
-    public EtcdHostException NotBack(string why)
-        => new(EtcdError.ApiServerNotBack, HostName, timeout.TotalSeconds, why) { Subject = HostName };
+    public EtcdHostException RestartTimeout(string why)
+        => new(EtcdError.ApiServerRestartTimeout, HostName, timeout.TotalSeconds, why) { Subject = HostName };
 
     /// <param name="keepsCopy">Whether to keep a copy of the old manifest. The copy is stored outside the manifests directory, because the
     /// kubelet would run it too.</param>
@@ -119,7 +119,7 @@ internal sealed class ApiServerHost(
         StepChange[] changes =
         [
             .. StepComparer.Compare([step], state).Select(c => c.Change == EtcdChange.Unchanged || !keepsCopy ? c
-                : c with { KeptAs = kept, Reason = $"{c.Reason}; the old file is kept as {kept}" }),
+                : c with { BackupPath = kept, Reason = $"{c.Reason}; the old file is kept as {kept}" }),
         ];
         return await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
     }

@@ -59,7 +59,7 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
     /// <summary>Applies a change to each chosen API server, starting with those that are not ready. Stops at the first failure.</summary>
     /// <param name="needsOther">Whether another API server must be ready before <paramref name="apply"/> restarts this one.</param>
     /// <param name="apply">Changes an API server. Throws unless the API server is ready afterwards.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerLastReady</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerAvailabilityAtRisk</c>.</exception>
     public async Task RunAsync<T>(
         IReadOnlyList<T> chosen, Func<T, bool> needsOther, Func<T, Task> apply, CancellationToken cancellationToken)
         where T : IApiServer
@@ -91,7 +91,7 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         {
             if (!await poll.NextAsync(cancellationToken))
             {
-                throw new EtcdHostException(EtcdError.ApiServerLastReady, server.HostName) { Subject = server.HostName };
+                throw new EtcdHostException(EtcdError.ApiServerAvailabilityAtRisk, server.HostName) { Subject = server.HostName };
             }
         }
     }

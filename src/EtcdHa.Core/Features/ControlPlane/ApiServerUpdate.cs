@@ -36,12 +36,12 @@ internal sealed class ApiServerUpdate(
 
     /// <summary>Inspects the host. Changes nothing.</summary>
     /// <param name="mayBeOthers">Whether to accept an API server that currently uses none of the members.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>, <c>ApiServerFilesElsewhere</c>, <c>ApiServerUsesOtherEtcd</c>,
-    /// <c>ApiServerManifestForeign</c>, <c>ApiServerKubeletStopped</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>, <c>ApiServerCertificatePathMismatch</c>, <c>ApiServerUsesOtherEtcd</c>,
+    /// <c>ApiServerManifestUnsupported</c>, <c>ApiServerKubeletStopped</c>.</exception>
     public async Task ObserveAsync(bool mayBeOthers, CancellationToken cancellationToken)
     {
         (server.Found, IReadOnlyList<EtcdExternalEndpoint> rows) =
-            await ControlPlaneInspector.OfApiServerAsync(Session, topology, cancellationToken);
+            await ControlPlaneInspector.InspectApiServerAsync(Session, topology, cancellationToken);
         await client.ObserveAsync(cancellationToken, mustBeOurs: true);
         if (!mayBeOthers && !ControlPlaneInspector.UsesMembers(rows))
         {
@@ -56,7 +56,7 @@ internal sealed class ApiServerUpdate(
         IReadOnlyList<string> endpoints = topology.ClientUrls();
         _desired = rows.All(r => r.Source != EtcdExternalSource.Manifest || r.State == EtcdExternalState.Ok) ? Found.Text
             : (Found.File.Kind == PathKind.File ? Found.Manifest!.With(endpoints, ClientFiles) : null)
-                ?? throw Refused(EtcdError.ApiServerManifestForeign, HostApiServer.Path, string.Join(',', endpoints));
+                ?? throw Refused(EtcdError.ApiServerManifestUnsupported, HostApiServer.Path, string.Join(',', endpoints));
         if (IsPlainRestart)
         {
             server.RequireRestartable();
@@ -66,22 +66,22 @@ internal sealed class ApiServerUpdate(
     public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => server.IsReadyAsync(cancellationToken);
 
     /// <summary>Queries every member from the host with the API server's client certificate. Changes nothing.</summary>
-    /// <exception cref="EtcdHostException"><c>ApiServerNotServed</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>.</exception>
     public async Task<StagedClient> RequireServedAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = client.ClientOf(member);
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
         // A plain restart needs only one healthy member, because a restore may have left a lost member that still needs repair.
-        return Unserved(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
-            ? throw Refused(EtcdError.ApiServerNotServed, unserved)
+        return DescribeUnusableMembers(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
+            ? throw Refused(EtcdError.ApiServerEndpointCheckFailed, unserved)
             : staged;
     }
 
     /// <summary>Updates the client files and the manifest if they differ, and waits until the API server is ready.</summary>
     /// <param name="member">The member whose API server client certificate is used.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerNotServed</c>: a member would not serve the API server, and nothing was changed.
-    /// <c>ApiServerManifestChanged</c>, <c>ApiServerNotBack</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>: a member would not serve the API server, and nothing was changed.
+    /// <c>ApiServerManifestChanged</c>, <c>ApiServerRestartTimeout</c>.</exception>
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = await RequireServedAsync(member, cancellationToken);
@@ -98,7 +98,7 @@ internal sealed class ApiServerUpdate(
         IReadOnlyList<string> endpoints = ApiServerManifest.Read(_desired)!.Servers;
         if (!IsPlainRestart && await server.WaitAsync(endpoints, IsDue ? Found.Processes : [], cancellationToken) is { } why)
         {
-            await PutBackAsync(why, cancellationToken);
+            await RollBackAsync(why, cancellationToken);
         }
 
         EtcdStepResult[] steps = [.. files, .. manifest];
@@ -120,7 +120,7 @@ internal sealed class ApiServerUpdate(
     /// Returns the reasons why an API server cannot use all members, or an empty string. Every member matters, because the API server may
     /// send a request to any of them.
     /// </summary>
-    internal static string Unserved(IReadOnlyList<EtcdEndpointHealth> answers)
+    internal static string DescribeUnusableMembers(IReadOnlyList<EtcdEndpointHealth> answers)
     {
         string[] clusters = [.. answers.Select(a => a.ClusterId).OfType<string>().Distinct()];
         string[] different = clusters.Length > 1 ? [$"the members belong to different clusters: {string.Join(", ", clusters)}"] : [];
@@ -135,7 +135,7 @@ internal sealed class ApiServerUpdate(
         (ApiServerManifest.KeyFileFlag, ExternalConfigWriter.DefaultKeyFile),
     ];
 
-    private async Task PutBackAsync(string why, CancellationToken cancellationToken)
+    private async Task RollBackAsync(string why, CancellationToken cancellationToken)
     {
         if (IsDue)
         {
@@ -153,7 +153,7 @@ internal sealed class ApiServerUpdate(
             }
         }
 
-        throw server.NotBack(why);
+        throw server.RestartTimeout(why);
     }
 
     private EtcdHostException Refused(EtcdError errorId, params object[] arguments)

@@ -12,22 +12,22 @@ namespace EtcdHa.Core.Features.ControlPlane;
 internal static class ClientFilesCopier
 {
     /// <summary>Copies the files that differ. A file with the same content, owner and mode is not rewritten.</summary>
-    /// <param name="replaceAuthority">Whether to replace a different CA certificate on the host.</param>
-    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: the host has a different etcd CA, so its API server may use
+    /// <param name="replaceCa">Whether to replace a different CA certificate on the host.</param>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use
     /// another etcd cluster.</exception>
     public static async Task<EtcdClientFiles> CopyAsync(
-        HostSession session, EtcdTopology topology, StagedClient client, string certificatesDirectory, bool replaceAuthority,
+        HostSession session, EtcdTopology topology, StagedClient client, string certificatesDirectory, bool replaceCa,
         StepTools tools, CancellationToken cancellationToken)
     {
         await RefuseOlderAsync(session, topology, client, certificatesDirectory, cancellationToken);
         string[] paths = [.. client.Files.Select(file => UnixPath.Join(certificatesDirectory, file.RelativePath))];
         EtcdStepResult[] results = await PlaceAsync(
-            session, client.Files, certificatesDirectory, replaceAuthority, tools, cancellationToken);
+            session, client.Files, certificatesDirectory, replaceCa, tools, cancellationToken);
         return new EtcdClientFiles
         {
             Topology = topology,
             StagingPath = client.StagingPath,
-            CertificateOf = client.Member,
+            SourceMember = client.Member,
             HostName = session.HostName,
             CaFile = paths[0],
             CertFile = paths[1],
@@ -40,16 +40,16 @@ internal static class ClientFilesCopier
     }
 
     /// <param name="files">The files to copy. The CA certificate must be first.</param>
-    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>.</exception>
     public static async Task<EtcdStepResult[]> PlaceAsync(
-        HostSession session, IReadOnlyList<StagedFile> files, string certificatesDirectory, bool replaceAuthority,
+        HostSession session, IReadOnlyList<StagedFile> files, string certificatesDirectory, bool replaceCa,
         StepTools tools, CancellationToken cancellationToken)
     {
         string ca = UnixPath.Join(certificatesDirectory, files[0].RelativePath);
         IReadOnlyList<HostStep> steps = ClientSteps.Files(certificatesDirectory, files);
         HostState state = await session.ObserveAsync(steps, cancellationToken);
-        var refusal = new EtcdHostException(EtcdError.ClientAuthorityDiffers, session.HostName, ca) { Subject = session.HostName };
-        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, replaceAuthority ? null : refusal);
+        var refusal = new EtcdHostException(EtcdError.ClientCaMismatch, session.HostName, ca) { Subject = session.HostName };
+        IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, replaceCa ? null : refusal);
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 

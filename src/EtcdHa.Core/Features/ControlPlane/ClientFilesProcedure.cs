@@ -80,7 +80,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
             TopologyRecorder.Record(Topology, Context.StagingPath, copy => With(copy, [host]), Context.Events.Warning);
         }
 
-        await session.EndEarlierRunAsync(cancellationToken);
+        await session.CleanUpInterruptedRunAsync(cancellationToken);
         run.HasFailed = false;
         return files;
     }

@@ -21,7 +21,7 @@ internal sealed class ClientRenewal(
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
     private readonly StagingFolder _folder = new(stagingPath);
-    private EtcdFoundCertificate? _old;
+    private EtcdCertificateStatus? _old;
 
     public HostSession Session => session;
 
@@ -33,14 +33,14 @@ internal sealed class ClientRenewal(
     /// <summary>Inspects the client certificate files on the host. Changes nothing.</summary>
     /// <param name="mustBeOurs">Whether to throw if the API server reads its certificates from paths other than those this class
     /// writes.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerFilesElsewhere</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
     {
-        var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.PlaceOf(session, topology, null));
-        IReadOnlyList<EtcdFoundCertificate> found = await files.OfApiServerAsync(session, cancellationToken);
+        var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.TemplateFor(session, topology, null));
+        IReadOnlyList<EtcdCertificateStatus> found = await files.OfApiServerAsync(session, cancellationToken);
         string[] others = [.. found.Where(f => f.Path != UnixPath.Join(Directory, f.Name + ".crt")).Select(f => f.Path)];
         _old = mustBeOurs && others.Length > 0
-            ? throw new EtcdHostException(EtcdError.ApiServerFilesElsewhere, session.HostName, string.Join(", ", others), Directory)
+            ? throw new EtcdHostException(EtcdError.ApiServerCertificatePathMismatch, session.HostName, string.Join(", ", others), Directory)
             {
                 Subject = session.HostName,
             }
@@ -49,16 +49,16 @@ internal sealed class ClientRenewal(
 
     /// <param name="member">The member whose client certificate is copied; any member's certificate works. If the staging folder does not
     /// have its key, a new certificate is issued for this host.</param>
-    /// <param name="replaceAuthority">Whether to replace a different CA certificate on the host too.</param>
+    /// <param name="replaceCa">Whether to replace a different CA certificate on the host too.</param>
     /// <returns>The certificate, and every member's answer.</returns>
-    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: the host has a different etcd CA, so its API server may use
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use
     /// another etcd cluster.</exception>
     public async Task<(EtcdCertificateRenewal Renewed, IReadOnlyList<EtcdEndpointHealth> Answers)> RenewAsync(
-        EtcdMember member, CancellationToken cancellationToken, bool replaceAuthority = false)
+        EtcdMember member, CancellationToken cancellationToken, bool replaceCa = false)
     {
         StagedClient client = ClientOf(member);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
-            session, topology, client, Directory, replaceAuthority, new StepTools(log), cancellationToken);
+            session, topology, client, Directory, replaceCa, new StepTools(log), cancellationToken);
         if (_old is { } old && old.Path != files.CertFile)
         {
             log.Warning($"{session.HostName}: the API server uses {old.Path}, not the renewed certificate {files.CertFile}.");
@@ -86,14 +86,14 @@ internal sealed class ClientRenewal(
     /// Copies the client files that are missing or different on the host. A valid certificate on the host is kept if the staging folder has
     /// no client key, because it could only be replaced by a newly issued one.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: the host has a different etcd CA, so its API server may use
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use
     /// another etcd cluster.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
         // The certificate was validated against the CA on the host. The CA file is always passed, to check that it is the members' CA.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
-            session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceAuthority: false, new StepTools(log),
+            session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),
             cancellationToken);
     }
 
@@ -101,7 +101,7 @@ internal sealed class ClientRenewal(
     /// Returns a member's client certificate from the staging folder, or issues one for this host if the key is not staged.
     /// </summary>
     public StagedClient ClientOf(EtcdMember member)
-        => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Make(member);
+        => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Issue(member);
 
     /// <summary>
     /// Queries every member from the host with the given client certificate. The certificate does not need to be on the host.
@@ -115,24 +115,24 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>Throws if any member did not give a healthy answer to the client.</summary>
-    /// <exception cref="EtcdClusterException"><c>ClientNotServed</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>ClientVerificationFailed</c>.</exception>
     public void RequireServed(IReadOnlyList<EtcdEndpointHealth> answers)
     {
         string why = string.Join("; ", answers.Where(row => !row.Healthy).Select(row => $"{row.Member}: {row.Error}"));
         if (why.Length > 0)
         {
-            throw new EtcdClusterException(EtcdError.ClientNotServed, session.HostName, why) { Subject = session.HostName };
+            throw new EtcdClusterException(EtcdError.ClientVerificationFailed, session.HostName, why) { Subject = session.HostName };
         }
     }
 
     private bool IsStaged(EtcdMember member)
         => _folder.Files.Exists(_folder.KeyPath(member, KubeadmCertificates.ApiServerClientName));
 
-    private StagedClient Make(EtcdMember member)
+    private StagedClient Issue(EtcdMember member)
     {
         CertificateProfile profile = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.ApiServerClientName);
         using IssuingCa issuer = _folder.Ca.Issuer() ?? throw new EtcdCertificateException(
-            EtcdError.CertificateAuthorityKeyMissing, _folder.CaKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
+            EtcdError.CaKeyMissing, _folder.CaKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
         DateTimeOffset now = clock.GetUtcNow();
         using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, now, topology.CertificateValidity);
         return new(

@@ -26,40 +26,40 @@ internal static class ControlPlaneInspector
     /// with different endpoints.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>.</exception>
-    public static async Task<(HostApiServer Server, IReadOnlyList<EtcdExternalEndpoint> Rows)> OfApiServerAsync(
+    public static async Task<(HostApiServer Server, IReadOnlyList<EtcdExternalEndpoint> Rows)> InspectApiServerAsync(
         HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
     {
         HostApiServer server = await session.QueryAsync(HostApiServer.Query, cancellationToken);
-        if (server.Manifest is not { Servers: var told })
+        if (server.Manifest is not { Servers: var reported })
         {
             throw new EtcdHostException(EtcdError.ApiServerNotFound, session.HostName, HostApiServer.Path) { Subject = session.HostName };
         }
 
-        IReadOnlyList<string>[] running = [.. server.Processes.Select(p => p.Servers).Where(s => !s.SequenceEqual(told))];
+        IReadOnlyList<string>[] running = [.. server.Processes.Select(p => p.Servers).Where(s => !s.SequenceEqual(reported))];
         ILookup<string, string> addresses =
-            await AddressesAsync(session, topology, [.. told, .. running.SelectMany(s => s)], cancellationToken);
+            await AddressesAsync(session, topology, [.. reported, .. running.SelectMany(s => s)], cancellationToken);
         EtcdExternalEndpoint row = Row(topology, session.HostName, EtcdExternalSource.Manifest);
         return (server,
         [
-            .. ExternalEndpoints.Compare(row, told, addresses),
+            .. ExternalEndpoints.Compare(row, reported, addresses),
             .. running.SelectMany(s => ExternalEndpoints.Compare(row with { Source = EtcdExternalSource.Process }, s, addresses)),
         ]);
     }
 
-    /// <summary>Checks whether the manifest in the result of <see cref="OfApiServerAsync"/> lists at least one member.</summary>
+    /// <summary>Checks whether the manifest in the result of <see cref="InspectApiServerAsync"/> lists at least one member.</summary>
     public static bool UsesMembers(IEnumerable<EtcdExternalEndpoint> rows) => rows.Any(
         r => r is { Source: EtcdExternalSource.Manifest, State: not (EtcdExternalState.NotMember or EtcdExternalState.Missing) });
 
     /// <summary>Compares the endpoints in kubeadm's configuration with the members.</summary>
     /// <param name="source">The name of the configuration in error messages.</param>
     /// <exception cref="EtcdTopologyException">See <see cref="ObservedExternalEtcd.Read"/>.</exception>
-    public static async Task<IReadOnlyList<EtcdExternalEndpoint>> OfKubeadmAsync(
+    public static async Task<IReadOnlyList<EtcdExternalEndpoint>> InspectKubeadmConfigAsync(
         HostSession session, EtcdTopology topology, string text, string source, CancellationToken cancellationToken)
     {
-        IReadOnlyList<string> told = ObservedExternalEtcd.Read(text, source).Endpoints;
+        IReadOnlyList<string> reported = ObservedExternalEtcd.Read(text, source).Endpoints;
         return ExternalEndpoints.Compare(
-            Row(topology, session.HostName, EtcdExternalSource.KubeadmConfig), told,
-            await AddressesAsync(session, topology, told, cancellationToken));
+            Row(topology, session.HostName, EtcdExternalSource.KubeadmConfig), reported,
+            await AddressesAsync(session, topology, reported, cancellationToken));
     }
 
     private static EtcdExternalEndpoint Row(EtcdTopology topology, string host, EtcdExternalSource source)

@@ -21,7 +21,7 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdExternalEndpoint> rows =
-            await ControlPlaneInspector.OfKubeadmAsync(session, topology, found.Text, KubeadmConfigMap.Name, cancellationToken);
+            await ControlPlaneInspector.InspectKubeadmConfigAsync(session, topology, found.Text, KubeadmConfigMap.Name, cancellationToken);
         _old = ObservedExternalEtcd.Read(found.Text, KubeadmConfigMap.Name).Endpoints;
         _desired = rows.All(r => r.State == EtcdExternalState.Ok) ? found.Text
             : ObservedExternalEtcd.With(found.Text, KubeadmConfigMap.Name, topology.ClientUrls());

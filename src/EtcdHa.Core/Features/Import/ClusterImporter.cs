@@ -34,21 +34,21 @@ internal sealed partial class ClusterImporter(
     /// <param name="events">Receives progress and every host failure.</param>
     /// <returns>The cluster, or null if a host could not be inspected.</returns>
     /// <exception cref="EtcdHostException">The first host has no etcd that can be imported.</exception>
-    /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>, <c>EtcdMemberUnfinished</c>.</exception>
-    /// <exception cref="EtcdCertificateException"><c>HostClientMissing</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>, <c>MemberJoinIncomplete</c>.</exception>
+    /// <exception cref="EtcdCertificateException"><c>HostClientCertificateNotFound</c>.</exception>
     /// <exception cref="EtcdTopologyException">The cluster has settings that a topology cannot express.</exception>
     public async Task<ImportedCluster?> ObserveAsync(
         string? kubernetesVersion, RunEvents events, CancellationToken cancellationToken)
     {
-        EtcdMember seed = Reached(known.Members[0]);
+        EtcdMember seed = WithSshTarget(known.Members[0]);
         await using var hosts = new ClusterHosts(connector, member => targets.Resolve(member, known));
         events.Progress(null, $"Reading the member list from {hosts.NameOf(seed)}");
-        ObservedHost first = await ObservedHost.AtAsync(await hosts.OpenAsync(seed, cancellationToken), cancellationToken);
+        ObservedHost first = await ObservedHost.InspectAsync(await hosts.OpenAsync(seed, cancellationToken), cancellationToken);
         IReadOnlyList<EtcdClusterMember> entries = await ListAsync(hosts, seed, first, cancellationToken);
         if (entries.FirstOrDefault(e => e.Name.Length == 0 || e.IsLearner) is { } unfinished)
         {
             throw new EtcdClusterException(
-                EtcdError.EtcdMemberUnfinished,
+                EtcdError.MemberJoinIncomplete,
                 unfinished.Name is { Length: > 0 } name ? name : unfinished.Id,
                 string.Join(", ", unfinished.PeerUrls));
         }
@@ -60,11 +60,11 @@ internal sealed partial class ClusterImporter(
         {
             events.Progress(member, "Inspecting");
             HostSession session = await hosts.OpenAsync(member, token);
-            ObservedHost host = await ObservedHost.AtAsync(session, token);
+            ObservedHost host = await ObservedHost.InspectAsync(session, token);
             found[member.Name] = host.Settings["name"] == member.Name
                 ? (host, await host.CertificatesAsync(session, token))
                 : throw new EtcdHostException(
-                    EtcdError.EtcdOfOther, host.HostName, member.Name, host.Settings["name"])
+                    EtcdError.MemberNameMismatch, host.HostName, member.Name, host.Settings["name"])
                 { Subject = member };
         }, cancellationToken);
         if (found.Count < members.Length)
@@ -118,7 +118,7 @@ internal sealed partial class ClusterImporter(
     }
 
     /// <summary>Reads the CA key from the first host that has it. The caller must zero the returned bytes.</summary>
-    /// <exception cref="EtcdCertificateException"><c>HostAuthorityKeyMissing</c>.</exception>
+    /// <exception cref="EtcdCertificateException"><c>HostCaKeyNotFound</c>.</exception>
     public async Task<byte[]> ReadCaKeyAsync(ImportedCluster found, CancellationToken cancellationToken)
     {
         await using var hosts = new ClusterHosts(connector, member => targets.Resolve(member, known));
@@ -136,7 +136,7 @@ internal sealed partial class ClusterImporter(
             CryptographicOperations.ZeroMemory(key);
         }
 
-        throw new EtcdCertificateException(EtcdError.HostAuthorityKeyMissing, found.CaKeys[0].Path);
+        throw new EtcdCertificateException(EtcdError.HostCaKeyNotFound, found.CaKeys[0].Path);
     }
 
     // After a membership change, kubeadmcfg.yaml has the current member order. A manifest keeps the order from the member's first start.
@@ -220,8 +220,8 @@ internal sealed partial class ClusterImporter(
         MemberUrl url = first.ClientUrl;
         HostSession session = await hosts.OpenAsync(seed, cancellationToken);
         using EtcdClientCredentials credentials = await HostCredentials.ReadAsync(session, first.CertificateFiles, cancellationToken)
-            ?? throw new EtcdCertificateException(EtcdError.HostClientMissing, first.HostName, first.CertificateFiles[^2].Path);
-        EtcdMember endpoint = Reached(seed) with
+            ?? throw new EtcdCertificateException(EtcdError.HostClientCertificateNotFound, first.HostName, first.CertificateFiles[^2].Path);
+        EtcdMember endpoint = WithSshTarget(seed) with
         {
             Address = url.Host,
             DnsName = null,
@@ -230,7 +230,7 @@ internal sealed partial class ClusterImporter(
         return await ask(new HealthProbe(etcd, connector, targets), endpoint, new(credentials, AnswerTime));
     }
 
-    private static EtcdMember Reached(EtcdMember member)
+    private static EtcdMember WithSshTarget(EtcdMember member)
         => member with { SshTarget = member.SshTarget ?? new EtcdSshTarget(member.Address, null, null) };
 
     // Uses the SSH settings of the known topology. An unlisted host is reached at its peer URL's address, with the first host's SSH
@@ -238,9 +238,9 @@ internal sealed partial class ClusterImporter(
     private EtcdMember HostOf(EtcdClusterMember entry)
     {
         string host = MemberUrl.Parse(entry.PeerUrls[0])?.Host ?? entry.PeerUrls[0];
-        EtcdSshTarget first = Reached(known.Members[0]).SshTarget!;
+        EtcdSshTarget first = WithSshTarget(known.Members[0]).SshTarget!;
         return known.Members.Skip(1).FirstOrDefault(m => m.Name == entry.Name || m.Address == host || m.DnsName == host) is { } member
-            ? Reached(member) with { Name = entry.Name }
+            ? WithSshTarget(member) with { Name = entry.Name }
             : new(entry.Name, host) { SshTarget = first with { HostName = host, HostKeyFingerprint = null, HostKeyPolicy = null } };
     }
 
@@ -269,7 +269,7 @@ internal sealed partial class ClusterImporter(
         // The kubeadm guide puts kubeadmcfg.yaml in a different place on the first host, so take it from any host that has it.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = Certificate(certificates, KubeadmCertificates.ServerName);
-        TimeSpan? ofAuthority = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));
+        TimeSpan? ofCa = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));
         return new()
         {
             KubernetesVersion = kubernetesVersion,
@@ -277,8 +277,8 @@ internal sealed partial class ClusterImporter(
             KubeadmApiVersion = Found(ApiVersion()),
             KubeletVersion = hosts[0].KubeletVersion,
             KeyAlgorithm = server?.KeyAlgorithm,
-            CertificateValidity = ValidityOf(server) is { } leaf && leaf > ofAuthority ? ofAuthority : ValidityOf(server),
-            CaCertificateValidity = ofAuthority,
+            CertificateValidity = ValidityOf(server) is { } leaf && leaf > ofCa ? ofCa : ValidityOf(server),
+            CaCertificateValidity = ofCa,
         };
 
         string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;

@@ -24,13 +24,13 @@ internal sealed class ClusterRefresher(
     private SurveyedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
 
     /// <exception cref="EtcdClusterException"><c>RefreshClusterNotFound</c>.</exception>
-    /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>, <c>StagingFolderUsed</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>, <c>StagingFolderNotEmpty</c>.</exception>
     public async Task<ImportedCluster> ObserveAsync(CancellationToken cancellationToken)
     {
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         if (staged is null)
         {
-            ImportedStaging.RequireFree(stagingPath);
+            ImportedStaging.RequireEmptyOrImported(stagingPath);
         }
 
         // Ignore a staging folder that belongs to another cluster. That cluster may have taken over one of the addresses, and would be
@@ -44,7 +44,7 @@ internal sealed class ClusterRefresher(
         await SurveyAsync(given.Members, cancellationToken);
         string id = ClusterRecognition.Identify(stale, ca, Hosts) ?? throw NotFound();
         IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(id, cancellationToken);
-        await SurveyAsync(entries.Where(e => HostOf(e, id) is null).Select(Guess), cancellationToken);
+        await SurveyAsync(entries.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
 
         (EtcdMember Member, SurveyedHost? Host)[] members = [.. entries.Select(e => (Member(e, entries, HostOf(e, id)), HostOf(e, id)))];
         SurveyedHost[] own = [.. members.Select(m => m.Host).OfType<SurveyedHost>().OrderBy(h => h.ClusterId is null)];
@@ -65,7 +65,7 @@ internal sealed class ClusterRefresher(
             _warnings);
         if (staged is not null && !isStagedOwn && !IsSameCluster(staged, topology))
         {
-            throw new EtcdStagingException(EtcdError.StagingFolderForeign, stagingPath, staged, given);
+            throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, stagingPath, staged, given);
         }
 
         _warnings.AddRange(members.Where(m => m.Host is null).Select(
@@ -129,20 +129,20 @@ internal sealed class ClusterRefresher(
 
             // ClusterHosts keeps one connection per name, and here one name can have an old and a new host.
             await using ClusterHosts hosts = Connect();
-            _hosts[member.Address] = await SurveyedHost.AtAsync(await hosts.OpenAsync(member, token), given, member, token);
+            _hosts[member.Address] = await SurveyedHost.InspectAsync(await hosts.OpenAsync(member, token), given, member, token);
         },
         cancellationToken);
 
     private ClusterHosts Connect() => new(connector, member => targets.Resolve(member, given));
 
     // Returns the hosts that have the cluster's data. If no host has data, returns the hosts that still have their member's manifest.
-    private SurveyedHost[] Witnesses(string id) => Hosts.Any(h => h.ClusterId == id)
+    private SurveyedHost[] HostsOfCluster(string id) => Hosts.Any(h => h.ClusterId == id)
         ? [.. Hosts.Where(h => h.ClusterId == id)]
         : [.. Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
 
     private SurveyedHost? HostOf(EtcdClusterMember entry, string id)
     {
-        SurveyedHost[] witnesses = Witnesses(id);
+        SurveyedHost[] witnesses = HostsOfCluster(id);
         return witnesses.FirstOrDefault(h => h.MemberId == entry.Id)
             ?? witnesses.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
             ?? Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && (h.ClusterId ?? id) == id && (h.Name ?? h.Config?.NodeName) == entry.Name
@@ -152,11 +152,11 @@ internal sealed class ClusterRefresher(
     // Returns the members in the order of initial-cluster.
     private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(string id, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdClusterMember> configured = ConfiguredMembers(Witnesses(id));
-        await SurveyAsync(configured.Where(e => HostOf(e, id) is null).Select(Guess), cancellationToken);
-        configured = ConfiguredMembers(Witnesses(id));
+        IReadOnlyList<EtcdClusterMember> configured = ConfiguredMembers(HostsOfCluster(id));
+        await SurveyAsync(configured.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
+        configured = ConfiguredMembers(HostsOfCluster(id));
         IReadOnlyList<EtcdClusterMember>?[] lists = await Task.WhenAll(
-            Witnesses(id).Where(h => h.IsEtcdRunning).Select(h => TryListAsync(h, cancellationToken)));
+            HostsOfCluster(id).Where(h => h.IsEtcdRunning).Select(h => TryListAsync(h, cancellationToken)));
         if (lists.OfType<IReadOnlyList<EtcdClusterMember>>()
             .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
             .MaxBy(g => g.Count())?.First() is not { } listed)
@@ -213,7 +213,7 @@ internal sealed class ClusterRefresher(
     }
 
     // Guesses the SSH target of a member's host. A new host gets the SSH settings of the member's old host, or else of the first host.
-    private EtcdMember Guess(EtcdClusterMember entry)
+    private EtcdMember GuessHost(EtcdClusterMember entry)
     {
         string host = UrlOf(entry).Host;
         EtcdSshTarget? like = (given.Members.FirstOrDefault(m => m.Name == entry.Name) ?? given.Members[0]).SshTarget;
@@ -231,7 +231,7 @@ internal sealed class ClusterRefresher(
     private EtcdMember Member(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, SurveyedHost? host)
     {
         MemberUrl url = UrlOf(entry);
-        EtcdMember via = host?.Via ?? Guess(entry);
+        EtcdMember via = host?.Via ?? GuessHost(entry);
         EtcdMember? old = given.Members.FirstOrDefault(m => m.Name == entry.Name)
             ?? given.Members.FirstOrDefault(m => IsAt(m, entry) && entries.All(e => e.Name != m.Name));
         string address = url.IsAddress ? url.Host

@@ -57,13 +57,13 @@ internal static class HostSettings
     // the home directory of one SSH user and may be outdated.
     private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, SurveyedHost host)
     {
-        if (FromConfig(topology, member, host) is { } configured && Writes(configured, host))
+        if (FromConfig(topology, member, host) is { } configured && MatchesManifest(configured, host))
         {
             return configured;
         }
 
         EtcdTopology own = topology with { Members = [member] };
-        if (Writes(own, host))
+        if (MatchesManifest(own, host))
         {
             return own;
         }
@@ -105,8 +105,8 @@ internal static class HostSettings
         }
     }
 
-    private static bool Writes(EtcdTopology view, SurveyedHost host)
-        => BootstrapFlags.DifferAtMost(EtcdManifest.Write(view, view.Members[0]), host.Files.Manifest);
+    private static bool MatchesManifest(EtcdTopology view, SurveyedHost host)
+        => BootstrapFlags.AreEquivalent(EtcdManifest.Write(view, view.Members[0]), host.Files.Manifest);
 
     private static EtcdTopology WithViews(EtcdTopology topology, EtcdTopology newest, Dictionary<string, EtcdTopology> views)
     {

@@ -6,9 +6,9 @@ namespace EtcdHa.Core.Features.Import;
 
 /// <summary>The certificates found on the hosts of a running cluster.</summary>
 /// <param name="CaPem">The text of the CA file.</param>
-/// <param name="OfMembers">The PEM certificates, by member name and then by kubeadm's base name.</param>
+/// <param name="MemberCertificates">The PEM certificates, by member name and then by kubeadm's base name.</param>
 internal sealed record ImportedCertificates(
-    string CaPem, IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> OfMembers)
+    string CaPem, IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> MemberCertificates)
 {
     /// <summary>The CA key as read from its host, or null if it was not copied. The caller must zero the bytes.</summary>
     public byte[]? CaKey { get; init; }
@@ -18,14 +18,14 @@ internal sealed record ImportedCertificates(
 internal static class ImportedStaging
 {
     /// <summary>Throws unless the folder is empty or contains an earlier import.</summary>
-    /// <exception cref="EtcdStagingException"><c>StagingFolderUsed</c>.</exception>
-    public static void RequireFree(string stagingPath)
+    /// <exception cref="EtcdStagingException"><c>StagingFolderNotEmpty</c>.</exception>
+    public static void RequireEmptyOrImported(string stagingPath)
     {
         var folder = new StagingFolder(stagingPath);
         bool isImported = folder.Files.Exists(folder.TopologyPath) && !StagingContent.Of(stagingPath).HasMemberKeys;
         if (!isImported && folder.Files.Entries(folder.Path).Any())
         {
-            throw new EtcdStagingException(EtcdError.StagingFolderUsed, folder.Path);
+            throw new EtcdStagingException(EtcdError.StagingFolderNotEmpty, folder.Path);
         }
     }
 
@@ -46,7 +46,7 @@ internal static class ImportedStaging
             folder.Files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), certificates.CaPem);
             foreach (string name in KubeadmCertificates.LeafNames)
             {
-                if (certificates.OfMembers[member.Name].TryGetValue(name, out string? pem))
+                if (certificates.MemberCertificates[member.Name].TryGetValue(name, out string? pem))
                 {
                     folder.Files.WriteText(folder.CertificatePath(member, name), pem);
                 }

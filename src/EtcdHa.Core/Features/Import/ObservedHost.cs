@@ -58,21 +58,21 @@ internal sealed record ObservedHost(
         EtcdCommandLine.CertificatesDirectoryOf(Settings["trusted-ca-file"]) ?? EtcdTopology.DefaultCertificatesDirectory, Settings);
 
     /// <summary>The URL at which a client on the same host reaches etcd.</summary>
-    /// <exception cref="EtcdHostException"><c>EtcdWithoutTls</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdTlsDisabled</c>.</exception>
     public MemberUrl ClientUrl
     {
         get
         {
             string urls = Settings["listen-client-urls"] ?? "http://localhost:2379";
             MemberUrl url = urls.Split(',').Select(u => MemberUrl.Parse(u.Trim())).FirstOrDefault(u => u?.Scheme == "https")
-                ?? throw new EtcdHostException(EtcdError.EtcdWithoutTls, HostName, urls) { Subject = HostName };
+                ?? throw new EtcdHostException(EtcdError.EtcdTlsDisabled, HostName, urls) { Subject = HostName };
             return url with { Host = url.Host switch { "0.0.0.0" or "localhost" => "127.0.0.1", "::" => "::1", var host => host } };
         }
     }
 
-    /// <exception cref="EtcdHostException"><c>EtcdNotFound</c>, <c>EtcdNotStaticPod</c>, <c>EtcdStacked</c>: the host has no etcd, or
+    /// <exception cref="EtcdHostException"><c>EtcdNotRunning</c>, <c>EtcdNotStaticPod</c>, <c>EtcdStacked</c>: the host has no etcd, or
     /// another tool manages its etcd.</exception>
-    public static async Task<ObservedHost> AtAsync(HostSession session, CancellationToken cancellationToken)
+    public static async Task<ObservedHost> InspectAsync(HostSession session, CancellationToken cancellationToken)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(Unknown);
         HostQuery<IReadOnlyDictionary<string, string>> texts =
@@ -83,7 +83,7 @@ internal sealed record ObservedHost(
         {
             throw running is [{ } other, ..]
                 ? Refused(EtcdError.EtcdNotStaticPod, other, UnitOf(other), MemberSteps.ManifestPath)
-                : Refused(EtcdError.EtcdNotFound, MemberSteps.ManifestPath);
+                : Refused(EtcdError.EtcdNotRunning, MemberSteps.ManifestPath);
         }
 
         string? evidence = answer.Value("etcd-servers") is { } servers && servers.Split(',').Any(IsLoopback)
@@ -96,7 +96,7 @@ internal sealed record ObservedHost(
 
         ObservedPod? pod = ObservedPod.Read(manifest);
         EtcdProcess own = running.FirstOrDefault(p => p.Settings["name"] == pod?.Settings([])["name"])
-            ?? (running is [{ } any, ..] ? any : throw Refused(EtcdError.EtcdNotFound, MemberSteps.ManifestPath));
+            ?? (running is [{ } any, ..] ? any : throw Refused(EtcdError.EtcdNotRunning, MemberSteps.ManifestPath));
         return new(
             session.HostName, manifest, pod is null ? own.Settings : own.Settings.OnHost(pod.Volumes),
             answer.Of(texts).GetValueOrDefault(MemberSteps.KubeadmConfigPath), answer.Of(KubeletFacts.Query).Version)
@@ -119,8 +119,8 @@ internal sealed record ObservedHost(
         IReadOnlyList<CertificateFile> files = CertificateFiles;
         var query = new HostQuery<string[]>(
             CertificateFunction + string.Concat(files.Select(f => $"certificate_text {PosixShell.Quote(f.Path)}\n")),
-            answer => answer.Values("certificate") is { } told && told.Length == files.Count && told.All(t => Base64.IsValid(t))
-                ? told : throw answer.Unreadable());
+            answer => answer.Values("certificate") is { } reported && reported.Length == files.Count && reported.All(t => Base64.IsValid(t))
+                ? reported : throw answer.Unreadable());
         return files.Zip(await session.QueryAsync(query, cancellationToken)).Where(f => f.Second.Length > 0).DistinctBy(f => f.First.Name)
             .ToDictionary(f => f.First.Name, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)));
     }

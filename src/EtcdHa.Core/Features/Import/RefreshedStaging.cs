@@ -48,7 +48,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
     private string Ca => _files.ReadText(folder.CaCertificatePath)!;
 
     private IReadOnlyDictionary<string, string>? LeavesOf(EtcdMember member)
-        => found.OfMembers.GetValueOrDefault(member.Name) is { } leaves && leaves.ContainsKey(KubeadmCertificates.ServerName)
+        => found.MemberCertificates.GetValueOrDefault(member.Name) is { } leaves && leaves.ContainsKey(KubeadmCertificates.ServerName)
             ? leaves : null;
 
     private bool IsReplaced(EtcdMember member) => LeavesOf(member) is { } leaves && KubeadmCertificates.LeafNames.Any(
@@ -82,15 +82,15 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
     }
 
     private bool IsKeyOf(string certificate, string keyPath)
-        => folder.ReadPublicHalf(keyPath) is { } key && CertificateChecks.IsKeyOf(certificate, key);
+        => folder.ReadPublicKey(keyPath) is { } key && CertificateChecks.IsKeyOf(certificate, key);
 
     private void WriteCa()
     {
         // A rotation that was started from this folder needs its files to continue.
         var rotation = new StagedRotation(folder);
-        if (rotation.Begun is { } pass && (found.CaPem == Ca
+        if (rotation.CurrentPhase is { } pass && (found.CaPem == Ca
             || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)
-                && (pass == EtcdAuthorityPass.Trust || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
+                && (pass == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
         {
             warn("A CA rotation from this staging folder is unfinished, so its CA files were kept. Run Update-EtcdCertificateAuthority.");
             return;
@@ -113,7 +113,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
         }
 
         _files.WriteText(folder.CaCertificatePath, found.CaPem);
-        rotation.Forget();
+        rotation.DeleteFiles();
     }
 
     private void Retire(string name)

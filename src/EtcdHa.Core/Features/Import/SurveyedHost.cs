@@ -23,7 +23,7 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
 
     public bool IsEtcdRunning { get; init; }
 
-    public AppliedDecisions Decisions { get; init; } = AppliedDecisions.None;
+    public AppliedSettings Decisions { get; init; } = AppliedSettings.None;
 
     /// <summary>The host's kubeadmcfg.yaml; null if it is missing or invalid.</summary>
     public KubeadmEtcdConfig? Config { get; init; }
@@ -33,12 +33,12 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
     public string? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
     /// <summary>Inspects a host and changes nothing.</summary>
-    public static async Task<SurveyedHost> AtAsync(
+    public static async Task<SurveyedHost> InspectAsync(
         HostSession session, EtcdTopology topology, EtcdMember via, CancellationToken cancellationToken)
     {
         HostQuery<HostEtcd> query = HostEtcd.Query(topology, via);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
-        HostQuery<AppliedDecisions> decisions = AppliedDecisions.Query(topology);
+        HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology);
         HostAnswer answer = await session.QueryAsync([query, texts, decisions], cancellationToken);
         HostEtcd etcd = answer.Of(query);
         string ca = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Installs the backup timer, if the topology has a backup schedule.</summary>
 internal sealed class BackupTimerPhase : HostPhase
 {
-    public override EtcdPlanPhase Part => EtcdPlanPhase.BackupTimer;
-    public override string Doing => "Installing the backup timer";
+    public override EtcdPlanPhase PlanPhase => EtcdPlanPhase.BackupTimer;
+    public override string ProgressText => "Installing the backup timer";
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => QueryOf(target) is { } query ? [query] : [];
 
@@ -18,7 +18,7 @@ internal sealed class BackupTimerPhase : HostPhase
         => BackupTimerInstaller.InstallAsync(
             session, target.Topology, target.Member, target.Topology.BackupSchedule!, tools, cancellationToken);
 
-    public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => Changes(host.Look)
+    public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => Changes(host.Facts)
         .Where(c => c.Change != EtcdChange.Unchanged)
         .Select(c => host.Row(
             EtcdDifferenceKind.BackupSchedule, c.Path, "the topology's schedule (Register-EtcdBackupSchedule installs it)", c.Reason));

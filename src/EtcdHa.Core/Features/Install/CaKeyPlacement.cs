@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal static class CaKeyPlacement
 {
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Returns whether the topology has neither a CA key host nor a cluster ID.</summary>
     public static bool MayChoose(EtcdTopology topology) => topology is { CaKeyHost: null, ClusterId: null };
@@ -21,11 +21,11 @@ internal static class CaKeyPlacement
     /// <summary>
     /// Returns the topology with the CA key host set if this is a first installation. Otherwise, returns the topology unchanged.
     /// </summary>
-    /// <param name="looks">The hosts that were inspected.</param>
-    public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> looks)
+    /// <param name="allFacts">The hosts that were inspected.</param>
+    public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> allFacts)
     {
         // If the CA does not exist yet, the cluster is new. Otherwise, the cluster is new only if every host was inspected and is new.
-        bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates || (looks.Count == topology.Members.Count && looks.All(IsNew));
+        bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates || (allFacts.Count == topology.Members.Count && allFacts.All(IsNew));
         return MayChoose(topology) && isFirstBuild ? topology with { CaKeyHost = DefaultHost(topology, stagingPath) } : topology;
     }
 
@@ -33,14 +33,14 @@ internal static class CaKeyPlacement
     public static async Task<EtcdTopology> ChooseAndRecordAsync(
         EtcdTopology topology, string stagingPath, ClusterHosts hosts, Action<string> warn, CancellationToken cancellationToken)
     {
-        MemberFacts?[] looks = await Task.WhenAll(topology.Members.Select(InspectAsync));
-        EtcdTopology chosen = Choose(topology, stagingPath, [.. looks.OfType<MemberFacts>()]);
+        MemberFacts?[] allFacts = await Task.WhenAll(topology.Members.Select(InspectAsync));
+        EtcdTopology chosen = Choose(topology, stagingPath, [.. allFacts.OfType<MemberFacts>()]);
         if (chosen.CaKeyHost is { } host)
         {
             return TopologyRecorder.Record(topology, stagingPath, copy => copy with { CaKeyHost = host }, warn);
         }
 
-        if (looks.Contains(null))
+        if (allFacts.Contains(null))
         {
             warn("The CA key is not copied: a host could not be inspected, so the cluster may exist already. To copy the key, set "
                 + $"caKeyHost: {topology.Members[0]} in the topology.");
@@ -57,7 +57,7 @@ internal static class CaKeyPlacement
                 Steps = [new PendingFileStep(CaCertificatePath(topology), "", 0)],
                 Needs = [etcd],
             };
-            return hosts.TryQueryAsync(member, query, AnswerTime, cancellationToken);
+            return hosts.TryQueryAsync(member, query, QueryTimeout, cancellationToken);
         }
     }
 
@@ -90,7 +90,7 @@ internal static class CaKeyPlacement
         => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
     // Only the first member's CA certificate counts, because Copy-EtcdMemberFiles -Member may copy to the other hosts first.
-    private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsNone: true, Stopped: null }
+    private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsEmpty: true, Stopped: null }
         && (facts.Member.Name != facts.Target.Topology.Members[0].Name
             || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);
 

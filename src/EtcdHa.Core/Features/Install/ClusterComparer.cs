@@ -24,13 +24,13 @@ internal sealed class ClusterComparer(ClusterContext context)
     {
         Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> asking = QueryAsync(
             request.Topology, cancellationToken);
-        IReadOnlyList<MemberFacts> looks = await context.ObserveHostsAsync(request, InstallProcedure.ObserveAsync, cancellationToken);
+        IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(request, InstallProcedure.ObserveAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
         var digests = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
-        await context.ForEachHostAsync(looks.Select(l => l.Member), async (member, token) =>
+        await context.ForEachHostAsync(allFacts.Select(l => l.Member), async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenAsync(member, token);
-            KubeletFacts facts = looks.First(l => l.Member == member).Answer.Of(KubeletFacts.Query);
+            KubeletFacts facts = allFacts.First(l => l.Member == member).Answer.Of(KubeletFacts.Query);
             if (await ImagePuller.DigestAsync(session, image, facts, token) is { } digest)
             {
                 digests[member.Name] = $"{digest.Tool}: {digest.Digest}";
@@ -42,11 +42,11 @@ internal sealed class ClusterComparer(ClusterContext context)
         (IReadOnlyList<EtcdEndpointHealth> answers, IReadOnlyList<EtcdClusterMember>? list) = await asking;
 
         // Skip the health of stopped members: the host comparison already reports them as stopped.
-        string[] stopped = [.. looks.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
+        string[] stopped = [.. allFacts.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
         EtcdEndpointHealth[] judged = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];
         MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], judged, list)];
         var rows = new List<EtcdDifference>();
-        foreach (MemberFacts look in looks)
+        foreach (MemberFacts look in allFacts)
         {
             byte[] config = Encoding.UTF8.GetBytes(KubeadmConfigWriter.Write(request.Topology, look.Member));
             var differences = new MemberDifferences(

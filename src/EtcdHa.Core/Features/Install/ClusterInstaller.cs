@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Install;
 internal sealed class ClusterInstaller
 {
     private readonly ClusterContext _context;
-    private readonly Planned _planned;
+    private readonly PlanningResult _planned;
     private readonly InstallOptions _options;
     private readonly HostFailures _failures;
     private readonly RunRecorder _recorder;
@@ -22,7 +22,7 @@ internal sealed class ClusterInstaller
 
     /// <param name="approved">The confirmed plan. An earlier run may have completed some of its steps.</param>
     /// <param name="planned">The current plan, which has only the remaining steps.</param>
-    public ClusterInstaller(ClusterContext context, PlanRequest request, EtcdPlan approved, Planned planned, InstallOptions options)
+    public ClusterInstaller(ClusterContext context, PlanRequest request, EtcdPlan approved, PlanningResult planned, InstallOptions options)
     {
         (_context, Request, _planned, _options) = (context, request, planned, options);
         (_failures, _observedAt) = (new(context.Events), context.Clock.GetTimestamp());
@@ -41,9 +41,9 @@ internal sealed class ClusterInstaller
         // Use the flags of the current steps, but keep the step numbers of the approved plan.
         _recorder = new(_run, context.Events, context.Clock)
         {
-            Steps = [.. approved.Steps.Select(s => PlanDrift.Same(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
+            Steps = [.. approved.Steps.Select(s => PlanDrift.FindMatchingStep(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
         };
-        _recorder.Steps.Where(s => PlanDrift.Same(s, Plan.Steps) is null).ToList().ForEach(_recorder.AlreadyDone);
+        _recorder.Steps.Where(s => PlanDrift.FindMatchingStep(s, Plan.Steps) is null).ToList().ForEach(_recorder.AlreadyDone);
         Members = new(context, request, planned, _recorder, _failures);
     }
 
@@ -101,7 +101,7 @@ internal sealed class ClusterInstaller
         async Task MakeAsync(EtcdPlanStep planned, WorkstationStep step)
         {
             _recorder.Start(planned);
-            await step.MakeAsync(_context.Clock.GetUtcNow(), cancellationToken);
+            await step.ApplyAsync(_context.Clock.GetUtcNow(), cancellationToken);
             _recorder.Done(planned, planned.After.Sha256);
         }
     }
@@ -132,7 +132,7 @@ internal sealed class ClusterInstaller
         string wrong = string.Join("; ", files.Where(f => !f.Passed).Select(f => $"{f.Member}: {f.Path}: {string.Join(", ", f.Findings)}"));
         if (wrong.Length > 0)
         {
-            _context.Events.Failed(new EtcdHostException(EtcdError.ClusterFilesWrong, wrong) { Subject = _run.Topology });
+            _context.Events.Failed(new EtcdHostException(EtcdError.ClusterFilesMismatch, wrong) { Subject = _run.Topology });
         }
 
         await _options.Started(cancellationToken);
@@ -146,7 +146,7 @@ internal sealed class ClusterInstaller
         if (why.Length > 0)
         {
             _context.Events.Failed(
-                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, HealthTimeout.TotalSeconds, why) { Subject = _run.Topology });
+                new EtcdTimeoutException(EtcdError.ClusterUnhealthy, HealthTimeout.TotalSeconds, why) { Subject = _run.Topology });
         }
         else if (!Plan.IsEmpty && _planned.Facts.Any(facts => facts.Etcd is { MayRun: false, DataIds: not null }))
         {
@@ -178,7 +178,7 @@ internal sealed class ClusterInstaller
 
         _context.BeginChanges();
         return _context.With(_failures.Events).ForEachHostAsync(
-            Installed, async (member, token) => await (await _context.Hosts.OpenAsync(member, token)).EndEarlierRunAsync(token),
+            Installed, async (member, token) => await (await _context.Hosts.OpenAsync(member, token)).CleanUpInterruptedRunAsync(token),
             cancellationToken);
     }
 
@@ -194,7 +194,7 @@ internal sealed class ClusterInstaller
         HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
         HostQuery<IReadOnlyList<CheckedFile>> files = FilesOf(target);
-        return (await session.QueryAsync([files, EtcdProcess.Appearance], cancellationToken)).Of(files);
+        return (await session.QueryAsync([files, EtcdProcess.WaitForAny], cancellationToken)).Of(files);
     }
 
     private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberTarget target)
@@ -216,7 +216,7 @@ internal sealed class ClusterInstaller
 
         // A dry run restarts nothing, so the last crash explains the failure regardless of its age.
         TimeSpan? maxAge = mayChange ? _context.Clock.GetElapsedTime(_observedAt) : null;
-        var reasons = new HealthReasons(_context.Hosts);
+        var reasons = new UnhealthyReasons(_context.Hosts);
         return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));
 
         bool IsEnough(EtcdEndpointHealth row) => row.Healthy || !Installed.Any(m => m.Name == row.Member!.Name);
@@ -226,7 +226,7 @@ internal sealed class ClusterInstaller
             foreach (EtcdEndpointHealth row in now)
             {
                 string? coming = _options.CatchUpTimeout is not null && row.MemberId is null
-                    ? await ComingAsync(topology, row.Member!, now, cancellationToken) : null;
+                    ? await DescribeCatchUpAsync(topology, row.Member!, now, cancellationToken) : null;
                 _context.Events.Progress(row.Member, row.Healthy ? "Healthy" : coming ?? $"Waiting until etcd is healthy: {row.Error}");
             }
 
@@ -235,7 +235,7 @@ internal sealed class ClusterInstaller
         }
     }
 
-    private async Task<string?> ComingAsync(
+    private async Task<string?> DescribeCatchUpAsync(
         EtcdTopology topology, EtcdMember member, IReadOnlyList<EtcdEndpointHealth> rows, CancellationToken cancellationToken)
     {
         try

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>A plan and the inputs that it was computed from.</summary>
 /// <param name="Plan">Null if any host could not be inspected or failed a check, because a plan must cover every host.</param>
-internal sealed record Planned(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberFacts> Facts);
+internal sealed record PlanningResult(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberFacts> Facts);
 
 /// <summary>Creates plans from the staging folder, the hosts and the running cluster. Changes nothing.</summary>
 internal sealed class ClusterPlanner(ClusterContext context)
@@ -22,22 +22,22 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or expired. No host was
     /// contacted.</exception>
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
-    public async Task<Planned> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
+    public async Task<PlanningResult> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
         // Generate the token now and store it in the plan, so that the plan can show and enforce the exact content of each text file.
         request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
         DateTimeOffset now = context.Clock.GetUtcNow();
-        StagedPlan staged = Look(request, now);
-        IReadOnlyList<MemberFacts> looks = await context.ObserveHostsAsync(request, InstallProcedure.ObserveAsync, cancellationToken);
+        StagedPlan staged = InspectStaging(request, now);
+        IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(request, InstallProcedure.ObserveAsync, cancellationToken);
         if (CaKeyPlacement.MayChoose(request.Topology))
         {
-            request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, looks) };
-            staged = request.Topology.CaKeyHost is null ? staged : Look(request, now);
+            request = request with { Topology = CaKeyPlacement.Choose(request.Topology, request.StagingPath, allFacts) };
+            staged = request.Topology.CaKeyHost is null ? staged : InspectStaging(request, now);
         }
 
         List<string> warnings = [.. staged.Warnings, .. EtcdAdvisories.Of(request.Topology)];
         var changes = new Dictionary<MemberFacts, MemberChanges>(ReferenceEqualityComparer.Instance);
-        foreach (MemberFacts facts in looks)
+        foreach (MemberFacts facts in allFacts)
         {
             try
             {
@@ -62,7 +62,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
             if (view is not null)
             {
                 // Unhealthy members are changed first and must recover, so they count as healthy when a healthy member restarts.
-                ClusterView then = view.Find(member) is { Service: EtcdMemberService.Serving } ? view.WithHealthy(changed) : view;
+                ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
 
@@ -75,7 +75,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
             }
         }
 
-        foreach (MemberFacts facts in looks.Where(changes.ContainsKey))
+        foreach (MemberFacts facts in allFacts.Where(changes.ContainsKey))
         {
             if (NextStartRule.WithNewManifest(facts.Target.HostName, request.Topology, facts.Member, facts.Etcd) is { } refusal)
             {
@@ -86,16 +86,16 @@ internal sealed class ClusterPlanner(ClusterContext context)
 
         EtcdPlan? plan = changes.Count < request.Members.Count
             ? null
-            : Plan(request, staged, [.. looks.Select(l => changes[l])], decisions, now);
-        return new Planned(plan is null ? null : plan with { Warnings = warnings }, staged, looks);
+            : Plan(request, staged, [.. allFacts.Select(l => changes[l])], decisions, now);
+        return new PlanningResult(plan is null ? null : plan with { Warnings = warnings }, staged, allFacts);
     }
 
     /// <summary>Rejects a plan whose workstation steps no longer match the staging folder. Does not connect to any host.</summary>
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanDrifted</c>.</exception>
+    /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>.</exception>
     public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now)
     {
         PlanRequest request = RequestOf(plan);
-        PlanDrift.Refuse(plan, Plan(request, Look(request, now), [], NoDecisions, now));
+        PlanDrift.ThrowIfDrifted(plan, Plan(request, InspectStaging(request, now), [], NoDecisions, now));
     }
 
     /// <summary>Returns the request that re-creates the plan.</summary>
@@ -112,8 +112,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
         return new(topology, [.. members], plan.StagingPath, plan.Settings);
     }
 
-    private static StagedPlan Look(PlanRequest request, DateTimeOffset now)
-        => StagedPlan.Look(request.Topology, request.Members, request.StagingPath, now, request.Keys);
+    private static StagedPlan InspectStaging(PlanRequest request, DateTimeOffset now)
+        => StagedPlan.Inspect(request.Topology, request.Members, request.StagingPath, now, request.Keys);
 
     private static MemberChanges Decide(MemberFacts facts, StagedMemberPlan staged, List<string> warnings)
     {
@@ -129,7 +129,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
         (EtcdPlanPhase, StepChange)[] changes =
         [
             .. InstallProcedure.OnHosts.SelectMany(
-                phase => phase.Decide(facts, staged, findings).Select(change => (phase.Part, Change: change)))
+                phase => phase.Decide(facts, staged, findings).Select(change => (phase.PlanPhase, Change: change)))
                 .DistinctBy(c => c.Change.Path),
         ];
         warnings.AddRange(findings.Warnings);

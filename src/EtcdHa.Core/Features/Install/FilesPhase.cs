@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Copies kubeadmcfg.yaml and the pki directory to the host.</summary>
 internal sealed class FilesPhase : HostPhase
 {
-    public override EtcdPlanPhase Part => EtcdPlanPhase.Files;
-    public override string Doing => "Copying files";
+    public override EtcdPlanPhase PlanPhase => EtcdPlanPhase.Files;
+    public override string ProgressText => "Copying files";
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target)
     {
@@ -33,7 +33,7 @@ internal sealed class FilesPhase : HostPhase
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(
             target.StagingPath, target.Member, target.IncludesCaKey(), isPlanned: true);
         return MemberFilesCopier.CopyAsync(
-            session, target, MemberSteps.MemberFiles(target.Topology, pki, config), replaceAuthority: false, tools, cancellationToken);
+            session, target, MemberSteps.MemberFiles(target.Topology, pki, config), replaceCa: false, tools, cancellationToken);
     }
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfFiles();
@@ -58,7 +58,7 @@ internal sealed class FilesPhase : HostPhase
         if (wrong.Length > 0)
         {
             (string host, string folder) = (facts.Target.HostName, facts.Target.Topology.CertificatesDirectory);
-            throw new EtcdHostException(EtcdError.HostKeysMissing, host, folder, string.Join(", ", wrong)) { Subject = facts.Member };
+            throw new EtcdHostException(EtcdError.HostPrivateKeysMissing, host, folder, string.Join(", ", wrong)) { Subject = facts.Member };
         }
 
         // If the host has no openssl to read the key, compare the key's certificate instead.

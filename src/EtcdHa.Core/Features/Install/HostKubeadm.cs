@@ -26,13 +26,13 @@ internal static class HostKubeadm
 
         """;
 
-    private static readonly TimeSpan Time = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>
     /// Returns the manifest that <c>kubeadm init phase etcd local</c> generates from the member's copied configuration. kubeadm writes to a
     /// private mount, so the kubelet never sees or runs this manifest.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>KubeadmMissing</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>.</exception>
     public static async Task<(string Version, string Manifest)> ManifestAsync(
         HostSession session, MemberTarget site, CancellationToken cancellationToken)
     {
@@ -53,14 +53,14 @@ internal static class HostKubeadm
             printf 'manifest|%s\n' "$written"
             exit $status
             """;
-        RemoteOutput answer = await session.RunAsync("generate the manifest with kubeadm", script, Time, cancellationToken);
+        RemoteOutput answer = await session.RunAsync("generate the manifest with kubeadm", script, CommandTimeout, cancellationToken);
         string version = answer.Answer.Value("version") ?? "";
         return answer.ExitCode switch
         {
             0 => (version, Encoding.UTF8.GetString(Convert.FromBase64String(answer.Answer.Value("manifest") ?? ""))),
-            Missing => throw Error(EtcdError.KubeadmMissing),
+            Missing => throw Error(EtcdError.KubeadmNotFound),
             ConfigMissing => throw Error(EtcdError.KubeadmConfigMissing, MemberSteps.KubeadmConfigPath),
-            UnshareMissing => throw Error(EtcdError.RemoteToolMissing, "unshare (package util-linux)"),
+            UnshareMissing => throw Error(EtcdError.RemoteToolNotFound, "unshare (package util-linux)"),
             _ => throw Error(
                 EtcdError.KubeadmFailed, version, site.Topology.KubernetesVersion, RemoteText.LastLines(answer.ErrorOutput.Span)),
         };
@@ -71,9 +71,9 @@ internal static class HostKubeadm
 
     /// <summary>Returns the images that <c>kubeadm config images list</c> prints on a host.</summary>
     /// <param name="version">The Kubernetes version; null to use kubeadm's own version.</param>
-    /// <exception cref="EtcdHostException"><c>KubeadmMissing</c>, <c>KubeadmImagesFailed</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>KubeadmNotFound</c>, <c>KubeadmImagesFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The host cannot be reached.</exception>
-    public static async Task<IReadOnlyList<EtcdContainerImage>> ImagesAsync(
+    public static async Task<IReadOnlyList<EtcdImageReference>> ImagesAsync(
         ISshConnector connector, ResolvedSshTarget target, KubernetesVersion? version, CancellationToken cancellationToken)
     {
         string host = target.ToString();
@@ -86,21 +86,21 @@ internal static class HostKubeadm
             printf 'image|%s\n' $images
             """;
         RemoteOutput answer =
-            await shell.RunAsync(new RemoteScript("list kubeadm's images", script) { Timeout = Time }, cancellationToken);
+            await shell.RunAsync(new RemoteScript("list kubeadm's images", script) { Timeout = CommandTimeout }, cancellationToken);
         return answer.ExitCode switch
         {
             0 => [.. answer.Answer.Values("image").Select(image => Read(image, answer.Answer.Value("kubernetes") ?? ""))],
-            Missing => throw new EtcdHostException(EtcdError.KubeadmMissing, host) { Subject = host },
+            Missing => throw new EtcdHostException(EtcdError.KubeadmNotFound, host) { Subject = host },
             _ => throw new EtcdHostException(
                 EtcdError.KubeadmImagesFailed, host, RemoteText.LastLines(answer.ErrorOutput.Span))
             { Subject = host },
         };
     }
 
-    private static EtcdContainerImage Read(string image, string version)
+    private static EtcdImageReference Read(string image, string version)
     {
         int tag = image.LastIndexOf(':');
-        EtcdContainerImage read = new() { Repository = image[..tag], Tag = image[(tag + 1)..], KubernetesVersion = version };
+        EtcdImageReference read = new() { Repository = image[..tag], Tag = image[(tag + 1)..], KubernetesVersion = version };
         return KubeadmImages.IsEtcd(read) ? read with { EtcdVersion = EtcdImage.VersionIn(image)?.ToString() } : read;
     }
 }

@@ -11,10 +11,10 @@ namespace EtcdHa.Core.Features.Install;
 internal abstract class HostPhase
 {
     /// <summary>The plan phase that this phase's steps are listed under.</summary>
-    public abstract EtcdPlanPhase Part { get; }
+    public abstract EtcdPlanPhase PlanPhase { get; }
 
     /// <summary>The progress text for this phase.</summary>
-    public abstract string Doing { get; }
+    public abstract string ProgressText { get; }
 
     /// <summary>
     /// Whether this phase starts etcd. If so, all hosts must finish the earlier phases first, because a new cluster needs a majority of its

@@ -118,18 +118,18 @@ internal static class InstallPhase
         IReadOnlyList<EtcdHostCheck> rows = await HostPreflight.RunAsync(
             request.Topology,
             [.. checkedHosts.Select(host => host with { Known = known?.First(l => l.Member.Name == host.Member.Name).Answer })],
-            new PreflightOptions(StaleData: request.Settings.StaleData, IsVerdictEnough: true),
+            new PreflightOptions(StaleData: request.Settings.StaleData, SkipsExactMeasurements: true),
             context.Clock,
             text => context.Events.Progress(null, text),
             cancellationToken);
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
 
         // An interrupted first install may have configured a kubelet without starting it. The next phase starts it.
-        string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsNone).Select(facts => facts.Member.Name)];
-        rows = [.. rows.Where(r => r is not { Check: EtcdHostCheckKind.Kubelet, IsMended: true } || !unstarted.Contains(r.Member.Name))];
+        string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsEmpty).Select(facts => facts.Member.Name)];
+        rows = [.. rows.Where(r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
 
         // Skip warnings that the installation fixes: the plan already showed them as steps.
-        foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsMended))
+        foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall))
         {
             context.Events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");
         }
@@ -139,7 +139,7 @@ internal static class InstallPhase
         {
             EtcdMember member = host.First().Member;
             string why = string.Join("; ", host.Select(Text));
-            context.Events.HostFailed(member, new EtcdHostException(EtcdError.HostNotFit, host.Key, why) { Subject = member });
+            context.Events.HostFailed(member, new EtcdHostException(EtcdError.PreflightFailed, host.Key, why) { Subject = member });
         }
     }
 

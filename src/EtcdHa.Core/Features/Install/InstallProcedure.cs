@@ -46,15 +46,15 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     public override object? FinalDetail(EtcdRunOutcome outcome)
         => outcome == EtcdRunOutcome.Refused || Result is not { } run ? null : run with { Outcome = outcome };
 
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanBreaksQuorum</c>.</exception>
+    /// <exception cref="EtcdPlanException"><c>PlanBreaksQuorum</c>.</exception>
     public static Task RequireQuorum(EtcdPlan plan, OperationSettings settings) => plan.KeepsQuorum || settings.MayLoseQuorum
         ? Task.CompletedTask
-        : throw new EtcdPlanException(EtcdError.EtcdPlanBreaksQuorum, plan.Summary) { Subject = plan };
+        : throw new EtcdPlanException(EtcdError.PlanBreaksQuorum, plan.Summary) { Subject = plan };
 
     protected override ProcedurePlan Plan(ClusterInstaller state)
     {
         (ClusterInstaller install, EtcdPlan plan) = (state, state.Plan);
-        EtcdMember[] oneByOne = [.. install.Members.OneByOne];
+        EtcdMember[] oneByOne = [.. install.Members.RollingMembers];
         EtcdPlanStep[] together = [.. plan.Steps.Where(step => step.HostName is not null && !oneByOne.Contains(step.Member))];
         return new($"Install {plan.Topology}",
         [
@@ -114,11 +114,11 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             ClusterPlanner.RequireCurrentOnWorkstation(_approved, Context.Clock.GetUtcNow());
         }
 
-        Planned planned = await new ClusterPlanner(Context).PlanAsync(current, cancellationToken);
+        PlanningResult planned = await new ClusterPlanner(Context).PlanAsync(current, cancellationToken);
         EtcdPlan plan = planned.Plan ?? throw new HostsFailedException();
         if (_approved is not null)
         {
-            PlanDrift.Refuse(_approved, plan);
+            PlanDrift.ThrowIfDrifted(_approved, plan);
         }
 
         _approved ??= plan;

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal sealed class KubeletPhase : HostPhase
 {
-    public override EtcdPlanPhase Part => EtcdPlanPhase.Kubelet;
-    public override string Doing => "Configuring the kubelet";
+    public override EtcdPlanPhase PlanPhase => EtcdPlanPhase.Kubelet;
+    public override string ProgressText => "Configuring the kubelet";
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => [KubeletInstaller.Query(target, target.Kubelet)];
 

@@ -31,7 +31,7 @@ internal static class MemberCertificatesPhase
             Pending = [.. members.SelectMany(member => Change.OnWorkstation($"issue certificates for {member} at {member.Address}"))],
             Apply = async token =>
             {
-                await Task.WhenAll(members.Select(member => Of(context, member).EnsureAsync(CertificateReplacement.Wrong, token)));
+                await Task.WhenAll(members.Select(member => Of(context, member).EnsureAsync(CertificateReplacement.Invalid, token)));
 
                 // The client certificate that was loaded to observe the cluster may have just been replaced.
                 context.Etcd.ReloadCredentials();

@@ -15,7 +15,7 @@ internal sealed record MemberChanges(
     /// Returns whether a change restarts etcd on this host. The kubelet restarts etcd when the manifest's content changes, but not when
     /// only its owner or mode changes.
     /// </summary>
-    public bool RestartsEtcd(StepChange change) => MayRun && change.Step.Effect == StepEffect.RestartsEtcd && change.HasOtherBytes;
+    public bool RestartsEtcd(StepChange change) => MayRun && change.Step.Effect == StepEffect.RestartsEtcd && change.ChangesContent;
 
     /// <summary>Returns whether a change must be made on only one host at a time.</summary>
     public bool IsDisruptive(StepChange change)

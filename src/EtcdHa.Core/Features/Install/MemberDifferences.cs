@@ -18,7 +18,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
     private readonly string _manifest = BootstrapFlags.Keep(
         facts.Target.Topology, EtcdManifest.Write(facts.Target.Topology, facts.Member), facts.Etcd.Manifest);
 
-    public MemberFacts Look => facts;
+    public MemberFacts Facts => facts;
 
     private string Running => $"running as {facts.Member.Name} on {_target.Topology.DataDirectory}";
 
@@ -31,9 +31,9 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
             StagingPath = _target.StagingPath,
             HostName = _target.HostName,
             Kind = kind,
-            Target = RemoteText.Visible(target),
+            Target = RemoteText.Sanitize(target),
             Expected = expected ?? Absent,
-            Actual = RemoteText.Visible(actual ?? Absent),
+            Actual = RemoteText.Sanitize(actual ?? Absent),
             Severity = severity,
         };
 
@@ -56,7 +56,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
 
     /// <summary>Returns the differences in kubeadmcfg.yaml, the certificates and the keys.</summary>
     public IEnumerable<EtcdDifference> OfFiles() => facts.Answer.Of(MemberFilesChecker.Query(_target, expected, now))
-        .SelectMany(file => file.Findings.Select(finding => OfFile(file.Row.Path, finding)).Concat(OfEnd(file.Row)));
+        .SelectMany(file => file.Findings.Select(finding => OfFile(file.Row.Path, finding)).Concat(OfExpiry(file.Row)));
 
     /// <summary>Returns the differences in the manifest, the manifest folder and the etcd process.</summary>
     public IEnumerable<EtcdDifference> OfStaticPod()
@@ -74,7 +74,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
                 ? OfManifest(c, found)
                 : OfChange(c)),
         .. (facts.Answer.Of(ManifestFolder.Query)?.Others ?? []).Select(path => Row(
-            EtcdDifferenceKind.ForeignFile, path, null, "present (the kubelet runs every file in this folder)", EtcdCheckSeverity.Warning)),
+            EtcdDifferenceKind.UnexpectedFile, path, null, "present (the kubelet runs every file in this folder)", EtcdCheckSeverity.Warning)),
         .. OfProcess(),
     ];
 
@@ -123,8 +123,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
     }
 
     // Warns about a certificate that expires soon. An expired certificate is already reported as a file finding.
-    private IEnumerable<EtcdDifference> OfEnd(EtcdFileCheck file)
-        => file.NotAfter is { } end && end >= now && end < now + CertificateReview.Month
+    private IEnumerable<EtcdDifference> OfExpiry(EtcdFileCheck file)
+        => file.NotAfter is { } end && end >= now && end < now + CertificateReview.ExpiryWarningPeriod
             ? [Row(
                 EtcdDifferenceKind.Certificate, file.Path,
                 "30 days or more" + (file.Path.EndsWith("/ca.crt", StringComparison.Ordinal) ? "" : " (Update-EtcdCertificate renews it)"),
@@ -136,7 +136,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         {
             FileFindingKind.Owner => EtcdDifferenceKind.Owner,
             FileFindingKind.Mode => EtcdDifferenceKind.Mode,
-            FileFindingKind.Unexpected => EtcdDifferenceKind.ForeignFile,
+            FileFindingKind.Unexpected => EtcdDifferenceKind.UnexpectedFile,
             FileFindingKind.Key => EtcdDifferenceKind.Key,
             FileFindingKind.Certificate or FileFindingKind.Ca => EtcdDifferenceKind.Certificate,
             _ => EtcdDifferenceKind.File,

@@ -9,16 +9,16 @@ namespace EtcdHa.Core.Features.Install;
 internal static class MemberFilesCopier
 {
     /// <summary>Writes the files that differ. Files that already have the desired content, owner and mode are not touched.</summary>
-    /// <param name="replaceAuthority">Whether to replace a different CA certificate on the host.</param>
-    /// <exception cref="EtcdHostException"><c>HostAuthorityDiffers</c>: the host has a different CA, which may be the only CA that a
+    /// <param name="replaceCa">Whether to replace a different CA certificate on the host.</param>
+    /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>: the host has a different CA, which may be the only CA that a
     /// running member trusts.</exception>
     public static async Task<EtcdMemberFiles> CopyAsync(
-        HostSession session, MemberTarget target, IReadOnlyList<HostStep> steps, bool replaceAuthority, StepTools tools,
+        HostSession session, MemberTarget target, IReadOnlyList<HostStep> steps, bool replaceCa, StepTools tools,
         CancellationToken cancellationToken)
     {
         HostState state = await session.ObserveAsync(steps, cancellationToken);
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(
-            steps, state, CaPath(target), replaceAuthority ? null : Refusal(target));
+            steps, state, CaPath(target), replaceCa ? null : Refusal(target));
         EtcdStepResult[] results = await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
         return new EtcdMemberFiles
         {
@@ -34,7 +34,7 @@ internal static class MemberFilesCopier
     }
 
     /// <summary>Returns the changes that <see cref="CopyAsync"/> would make. Has no side effects.</summary>
-    /// <exception cref="EtcdHostException"><c>HostAuthorityDiffers</c>, or <c>HostAuthorityUnknown</c> if the host has a CA but the staging
+    /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>, or <c>HostCaNotStaged</c> if the host has a CA but the staging
     /// folder has none yet.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state)
     {
@@ -42,7 +42,7 @@ internal static class MemberFilesCopier
         IReadOnlyList<StepChange> changes = FilePlacement.Decide(steps, state, ca, Refusal(target));
         return changes.Any(c => c.Path == ca && c is { Step: PendingFileStep, Change: EtcdChange.Updated })
             ? throw new EtcdHostException(
-                EtcdError.HostAuthorityUnknown, target.HostName, ca, target.StagingPath)
+                EtcdError.HostCaNotStaged, target.HostName, ca, target.StagingPath)
             { Subject = target.Member }
             : changes;
     }
@@ -51,5 +51,5 @@ internal static class MemberFilesCopier
         => UnixPath.Join(target.Topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
     private static EtcdHostException Refusal(MemberTarget target)
-        => new(EtcdError.HostAuthorityDiffers, target.HostName, CaPath(target)) { Subject = target.Member };
+        => new(EtcdError.HostCaMismatch, target.HostName, CaPath(target)) { Subject = target.Member };
 }

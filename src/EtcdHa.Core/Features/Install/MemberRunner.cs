@@ -9,16 +9,16 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Runs a plan's steps on the members' hosts under the quorum guard, using the same code as the single-step cmdlets.</summary>
 /// <param name="planned">The plan, and the host facts that it was computed from while the hosts were locked.</param>
 internal sealed class MemberRunner(
-    ClusterContext context, PlanRequest request, Planned planned, RunRecorder recorder, HostFailures failures)
+    ClusterContext context, PlanRequest request, PlanningResult planned, RunRecorder recorder, HostFailures failures)
 {
     private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
 
     /// <summary>The members whose changes disrupt a running etcd.</summary>
-    public IReadOnlyList<EtcdMember> OneByOne { get; } =
+    public IReadOnlyList<EtcdMember> RollingMembers { get; } =
         [.. request.Members.Where(m => planned.Plan!.Steps.Any(s => s.IsDisruptive && s.Member?.Name == m.Name))];
 
-    /// <summary>Runs all phases that do not start etcd on the hosts that are not in <see cref="OneByOne"/>.</summary>
-    public Task PrepareAsync(CancellationToken cancellationToken) => TogetherAsync(startsEtcd: false, cancellationToken);
+    /// <summary>Runs all phases that do not start etcd on the hosts that are not in <see cref="RollingMembers"/>.</summary>
+    public Task PrepareAsync(CancellationToken cancellationToken) => RunInParallelAsync(startsEtcd: false, cancellationToken);
 
     /// <exception cref="HostsFailedException">The cluster is new, and too few of its hosts are ready to form a quorum.</exception>
     public Task StartAsync(CancellationToken cancellationToken)
@@ -26,14 +26,14 @@ internal sealed class MemberRunner(
         EtcdPlan plan = planned.Plan!;
         int all = request.Topology.Members.Count;
         int ready = all - failures.Count;
-        if (OneByOne.Count == 0 && !plan.Hosts.Any(h => h.IsEtcdRunning) && ready < plan.Quorum && request.Members.Count > 1)
+        if (RollingMembers.Count == 0 && !plan.Hosts.Any(h => h.IsEtcdRunning) && ready < plan.Quorum && request.Members.Count > 1)
         {
-            recorder.GiveUp(recorder.Open, string.Create(
+            recorder.Abort(recorder.Open, string.Create(
                 CultureInfo.InvariantCulture, $"not started: {ready} of {all} members are ready, and a new cluster needs {plan.Quorum}"));
             throw new HostsFailedException();
         }
 
-        return TogetherAsync(startsEtcd: true, cancellationToken);
+        return RunInParallelAsync(startsEtcd: true, cancellationToken);
     }
 
     /// <exception cref="HostsFailedException">A host has already failed. Its member may be down, so no other member is
@@ -42,17 +42,17 @@ internal sealed class MemberRunner(
     {
         if (failures.Count > 0)
         {
-            OneByOne.ToList().ForEach(Skip);
+            RollingMembers.ToList().ForEach(Skip);
             throw new HostsFailedException();
         }
 
         return _quorumGuard.RollAsync(
-            OneByOne, (member, token) => PhasesAsync(member, InstallProcedure.OnHosts, isAlone: true, known: null, token), Abandon,
+            RollingMembers, (member, token) => PhasesAsync(member, InstallProcedure.OnHosts, isAlone: true, known: null, token), Abandon,
             (member, _) => Skip(member), cancellationToken);
     }
 
-    private Task TogetherAsync(bool startsEtcd, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
-        request.Members.Except(OneByOne).Where(m => !failures.Has(m)),
+    private Task RunInParallelAsync(bool startsEtcd, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
+        request.Members.Except(RollingMembers).Where(m => !failures.Has(m)),
         context.Settings.ThrottleLimit,
         failures.Events with { HostFailed = Abandon },
         async (member, token) =>
@@ -75,7 +75,7 @@ internal sealed class MemberRunner(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
         List<Task> begun = [];
-        foreach (HostPhase phase in phases.Where(p => recorder.OpenAt(member).Any(s => s.Phase == p.Part)))
+        foreach (HostPhase phase in phases.Where(p => recorder.OpenAt(member).Any(s => s.Phase == p.PlanPhase)))
         {
             TaskCompletionSource waits = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -84,9 +84,9 @@ internal sealed class MemberRunner(
             {
                 KubeletTimeout = context.Settings.KubeletTimeout,
                 EtcdVerifiesKubelet = known is { Etcd.MayRun: false },
-                OnlyWaits = known is { Etcd.IsNone: true } ? waits.SetResult : null,
+                OnWaiting = known is { Etcd.IsEmpty: true } ? waits.SetResult : null,
                 Now = context.Clock.GetUtcNow(),
-                Known = known?.Answer,
+                CachedAnswer = known?.Answer,
             };
             begun.Add(PhaseAsync(member, phase, isAlone, tools, cancellationToken));
             known = null;
@@ -102,8 +102,8 @@ internal sealed class MemberRunner(
     // A running etcd may be disrupted only while no other member is being changed.
     private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
-        EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.Part)];
-        failures.Events.Progress(member, phase.Doing);
+        EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.PlanPhase)];
+        failures.Events.Progress(member, phase.ProgressText);
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
         MemberTarget target = request.Target(member, session);
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
@@ -116,12 +116,12 @@ internal sealed class MemberRunner(
         }
     }
 
-    private void Skip(EtcdMember member) => recorder.GiveUp(recorder.OpenAt(member), $"skipped after a failure: {failures}");
+    private void Skip(EtcdMember member) => recorder.Abort(recorder.OpenAt(member), $"skipped after a failure: {failures}");
 
     // Reports a failed host and abandons its remaining steps.
     private void Abandon(EtcdMember member, Exception error)
     {
         failures.Events.HostFailed(member, error);
-        recorder.GiveUp(recorder.OpenAt(member), error.Message, error);
+        recorder.Abort(recorder.OpenAt(member), error.Message, error);
     }
 }

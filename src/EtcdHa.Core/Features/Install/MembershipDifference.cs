@@ -12,7 +12,7 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
     public static IEnumerable<MembershipDifference> Find(
         EtcdTopology topology, EtcdMember anyone, IReadOnlyList<EtcdEndpointHealth> health, IReadOnlyList<EtcdClusterMember>? members)
     {
-        IEnumerable<EtcdClusterMember> foreign = (members ?? []).Where(found => !topology.Members.Any(m => Is(topology, m, found)));
+        IEnumerable<EtcdClusterMember> foreign = (members ?? []).Where(found => !topology.Members.Any(m => Matches(topology, m, found)));
         return
         [
             .. health.Where(r => !r.Healthy).Select(r => new MembershipDifference(r.Member!, r.Endpoint, "healthy", r.Error)),
@@ -27,14 +27,14 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
     }
 
     // A newly added member has no name until it starts, so match it by its peer URL.
-    private static bool Is(EtcdTopology topology, EtcdMember member, EtcdClusterMember found)
+    private static bool Matches(EtcdTopology topology, EtcdMember member, EtcdClusterMember found)
         => found.Name == member.Name || (found.Name.Length == 0 && found.PeerUrls.Contains(member.PeerUrl(topology)));
 
     private static IEnumerable<MembershipDifference> OfMember(
         EtcdTopology topology, EtcdMember member, IReadOnlyList<EtcdClusterMember> members)
     {
         string url = member.PeerUrl(topology);
-        if (members.FirstOrDefault(m => Is(topology, member, m)) is not { } found)
+        if (members.FirstOrDefault(m => Matches(topology, member, m)) is not { } found)
         {
             yield return new(member, member.Name, $"a member at {url} (Repair-EtcdMember adds it)", "not a member");
         }

@@ -102,8 +102,8 @@ internal sealed class PlanBuilder(
     private bool IsCertificate(string path) => path.StartsWith(topology.CertificatesDirectory, StringComparison.Ordinal);
 
     private static string Effect(EtcdQuorumDecision? decision) => decision is null ? "the effect on quorum is unknown"
-        : $"{decision.Staying} of {decision.Voters} stay healthy, quorum {decision.Quorum}"
-            + (decision.Reason == EtcdQuorumReason.QuorumIsLost ? ": quorum is already lost"
+        : $"{decision.Remaining} of {decision.Voters} stay healthy, quorum {decision.Quorum}"
+            + (decision.Reason == EtcdQuorumReason.QuorumAlreadyLost ? ": quorum is already lost"
                 : decision.KeepsQuorum ? ""
                 : ": QUORUM IS LOST until the member recovers");
 

@@ -16,14 +16,14 @@ internal static class PlanDocument
     public const string ApiVersion = "etcdha/v1";
     public const string Kind = "EtcdPlan";
 
-    private static readonly JsonSerializerOptions Writing = Options(null);
+    private static readonly JsonSerializerOptions WriteOptions = Options(null);
 
-    public static string Write(EtcdPlan plan) => JsonSerializer.Serialize(plan, Writing).ReplaceLineEndings("\n") + "\n";
+    public static string Write(EtcdPlan plan) => JsonSerializer.Serialize(plan, WriteOptions).ReplaceLineEndings("\n") + "\n";
 
     /// <summary>Returns the SHA-256 of the document in lower-case hex. The hash identifies a plan in locks and journals.</summary>
     public static string Sha256(EtcdPlan plan) => Sha256Sum.Of(Write(plan));
 
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileInvalid</c>: the document is not a plan, has a different version, or is
+    /// <exception cref="EtcdPlanException"><c>PlanFileInvalid</c>: the document is not a plan, has a different version, or is
     /// inconsistent.</exception>
     /// <exception cref="EtcdTopologyException">The plan's topology cannot be read.</exception>
     public static EtcdPlan Read(string json, string fileName)
@@ -69,7 +69,7 @@ internal static class PlanDocument
     };
 
     private static EtcdPlanException Invalid(string fileName, string why, Exception? cause = null)
-        => new(cause, EtcdError.EtcdPlanFileInvalid, fileName, why);
+        => new(cause, EtcdError.PlanFileInvalid, fileName, why);
 
     // The topology is needed only for reading.
     private static JsonSerializerOptions Options(EtcdTopology? topology) => new()

@@ -8,29 +8,29 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal static class PlanDrift
 {
-    private const int MostNamed = 5;
+    private const int MaxListed = 5;
 
     /// <summary>
     /// Rejects an outdated plan. A plan is outdated if a target is neither in the state that the plan recorded nor in the state that the
     /// plan produces.
     /// </summary>
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanDrifted</c>, with the host, the target, and the recorded and current
+    /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>, with the host, the target, and the recorded and current
     /// states.</exception>
-    public static void Refuse(EtcdPlan plan, EtcdPlan now)
+    public static void ThrowIfDrifted(EtcdPlan plan, EtcdPlan now)
     {
         string[] all = [.. OfHosts(plan, now), .. OfSteps(plan, now)];
         if (all.Length > 0)
         {
-            string more = all.Length > MostNamed ? $"; and {all.Length - MostNamed} more" : "";
-            string what = string.Join("; ", all.Take(MostNamed)) + more;
-            throw new EtcdPlanException(EtcdError.EtcdPlanDrifted, what + "; nothing was changed") { Subject = plan };
+            string more = all.Length > MaxListed ? $"; and {all.Length - MaxListed} more" : "";
+            string what = string.Join("; ", all.Take(MaxListed)) + more;
+            throw new EtcdPlanException(EtcdError.PlanOutdated, what + "; nothing was changed") { Subject = plan };
         }
     }
 
     /// <summary>
     /// Returns the step in <paramref name="steps"/> that has the same member and target as <paramref name="step"/>, or null.
     /// </summary>
-    public static EtcdPlanStep? Same(EtcdPlanStep step, IEnumerable<EtcdPlanStep> steps)
+    public static EtcdPlanStep? FindMatchingStep(EtcdPlanStep step, IEnumerable<EtcdPlanStep> steps)
         => steps.FirstOrDefault(s =>
             s.Member?.Name == step.Member?.Name && s.HostName is null == step.HostName is null && s.Target == step.Target);
 
@@ -58,25 +58,25 @@ internal static class PlanDrift
     {
         foreach (EtcdPlanStep step in now.Steps)
         {
-            if (Same(step, plan.Steps) is not { } planned)
+            if (FindMatchingStep(step, plan.Steps) is not { } planned)
             {
-                yield return Text(step, $"needed no change, but is now {Shown(step.Before)}: {step.Reason}");
+                yield return Text(step, $"needed no change, but is now {Describe(step.Before)}: {step.Reason}");
             }
             else if (step.Before != planned.Before && step.RestartsUnit is null)
             {
-                yield return Text(step, $"was {Shown(planned.Before)}, but is now {Shown(step.Before)}");
+                yield return Text(step, $"was {Describe(planned.Before)}, but is now {Describe(step.Before)}");
             }
-            else if (step.After != planned.After && !(IsMadeInRun(planned) && step.After with { Sha256 = null } == planned.After))
+            else if (step.After != planned.After && !(IsGeneratedInRun(planned) && step.After with { Sha256 = null } == planned.After))
             {
                 yield return Text(
-                    step, $"was planned as {Shown(planned.After)}, but the topology and staging folder now require {Shown(step.After)}");
+                    step, $"was planned as {Describe(planned.After)}, but the topology and staging folder now require {Describe(step.After)}");
             }
             else if (step.RestartsEtcd && !planned.RestartsEtcd)
             {
                 yield return Text(step, "would now restart etcd, which was not running when the plan was created");
             }
-            else if ((step.Action, step.Diff) != (planned.Action, planned.Diff) || HasOtherReason(step, planned)
-                || (plan.KeepsQuorum && HasOtherEffect(step, planned)))
+            else if ((step.Action, step.Diff) != (planned.Action, planned.Diff) || HasDifferentReason(step, planned)
+                || (plan.KeepsQuorum && HasDifferentEffect(step, planned)))
             {
                 yield return Text(step, $"now needs a different step: {PlanText.Line(step)} {step.QuorumEffect}".TrimEnd());
             }
@@ -90,16 +90,16 @@ internal static class PlanDrift
     }
 
     // Certificates and keys are random, so their hashes are unknown until the run generates them. All other files have a planned hash.
-    private static bool IsMadeInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
+    private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
     // When an interrupted run resumes, a unit may restart for a different reason and fewer certificates are missing. Neither is drift.
-    private static bool HasOtherReason(EtcdPlanStep step, EtcdPlanStep planned)
-        => step.RestartsUnit is null && !IsMadeInRun(planned) && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
+    private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
+        => step.RestartsUnit is null && !IsGeneratedInRun(planned) && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
     // Ignore the numbers: member counts may change as long as quorum is kept, but the effect on a running etcd must stay the same.
-    private static bool HasOtherEffect(EtcdPlanStep step, EtcdPlanStep planned)
+    private static bool HasDifferentEffect(EtcdPlanStep step, EtcdPlanStep planned)
     {
         static string Words(EtcdPlanStep step) => string.Concat(step.QuorumEffect.Where(c => !char.IsAsciiDigit(c)));
         return step.RestartsEtcd && Words(step) != Words(planned);
@@ -108,6 +108,6 @@ internal static class PlanDrift
     private static string Text(EtcdPlanStep step, string what)
         => $"{(step.HostName is null ? "workstation" : $"{step.Member} ({step.HostName})")}: {step.Target} {what}";
 
-    private static string Shown(EtcdPlanState? state)
+    private static string Describe(EtcdPlanState? state)
         => state is null ? "absent" : state.ToString() is { Length: > 0 } text ? text : "not known yet";
 }

@@ -12,7 +12,7 @@ internal sealed class PlanStepHook(IReadOnlyList<EtcdPlanStep> steps, string hos
         if (changes.FirstOrDefault(c => StepOf(c) is null) is { } unplanned)
         {
             string drift = $"{hostName}: {unplanned.Path} has just changed: {unplanned.Reason}";
-            throw new EtcdPlanException(EtcdError.EtcdPlanDrifted, drift) { Subject = hostName };
+            throw new EtcdPlanException(EtcdError.PlanOutdated, drift) { Subject = hostName };
         }
 
         foreach (StepChange change in changes)

@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Features.Install;
 
 internal static class PlanStore
 {
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileInvalid</c>: the file cannot be read or is not a plan.</exception>
+    /// <exception cref="EtcdPlanException"><c>PlanFileInvalid</c>: the file cannot be read or is not a plan.</exception>
     public static EtcdPlan Load(string path)
     {
         try
@@ -13,12 +13,12 @@ internal static class PlanStore
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdPlanException(e, EtcdError.EtcdPlanFileInvalid, path, e.Message);
+            throw new EtcdPlanException(e, EtcdError.PlanFileInvalid, path, e.Message);
         }
     }
 
     /// <summary>Writes a plan file atomically.</summary>
-    /// <exception cref="EtcdPlanException"><c>EtcdPlanFileExists</c>, <c>EtcdPlanFileUnwritable</c>.</exception>
+    /// <exception cref="EtcdPlanException"><c>PlanFileAlreadyExists</c>, <c>PlanFileUnwritable</c>.</exception>
     public static void Save(EtcdPlan plan, string path, bool replace)
     {
         string text = PlanDocument.Write(plan);
@@ -26,14 +26,14 @@ internal static class PlanStore
         {
             if (!replace && File.Exists(path) && File.ReadAllText(path) != text)
             {
-                throw new EtcdPlanException(EtcdError.EtcdPlanFileExists, path);
+                throw new EtcdPlanException(EtcdError.PlanFileAlreadyExists, path);
             }
 
             WorkstationFile.WriteAtomically(path, text);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or EtcdStagingException)
         {
-            throw new EtcdPlanException(e, EtcdError.EtcdPlanFileUnwritable, path, e.Message);
+            throw new EtcdPlanException(e, EtcdError.PlanFileUnwritable, path, e.Message);
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed record StagedPlan(
     IReadOnlyList<WorkstationStep> Steps, IReadOnlyDictionary<string, StagedMemberPlan> Members, IReadOnlyList<string> Warnings)
 {
     /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or has expired.</exception>
-    public static StagedPlan Look(
+    public static StagedPlan Inspect(
         EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, DateTimeOffset now, KeyPool? keys)
     {
         var folder = new StagingFolder(stagingPath) { Keys = keys };
@@ -31,7 +31,7 @@ internal sealed record StagedPlan(
             ca is not null ? null
                 : new("Create certificate authority", null, folder.CaCertificatePath, EtcdChange.Created, "absent, with a new key")
                 {
-                    MakeAsync = (time, token) => folder.Ca.EnsureAsync(topology, time, token),
+                    ApplyAsync = (time, token) => folder.Ca.EnsureAsync(topology, time, token),
                 },
             .. members.Zip(missing, (m, names) => Certificates(topology, m, folder, names)),
         ];
@@ -39,7 +39,7 @@ internal sealed record StagedPlan(
             [.. steps.OfType<WorkstationStep>()],
             members.Select((m, i) => new StagedMemberPlan(m, configs[i], Files(m, missing[i]))).ToDictionary(m => m.Member.Name),
             ca is null ? []
-                : [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. Ending(folder, members, now)]);
+                : [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. ExpiryWarnings(folder, members, now)]);
 
         IReadOnlyList<PlannedFile> Files(EtcdMember member, IReadOnlyList<string> missing)
         {
@@ -69,13 +69,13 @@ internal sealed record StagedPlan(
             ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
 
     // Warn about staged certificates that expire soon: the hosts already have them or will get them from the plan.
-    private static IEnumerable<string> Ending(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)
+    private static IEnumerable<string> ExpiryWarnings(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)
     {
         (string Name, DateTimeOffset? End)[] ending =
         [
             .. members.SelectMany(_ => KubeadmCertificates.LeafNames, (m, name) => (Member: m, Path: folder.CertificatePath(m, name), name))
                 .Select(c => ($"{c.Member} {c.name}", folder.Files.ReadText(c.Path) is { } pem ? CertificateChecks.NotAfterOf(pem) : null))
-                .Where(c => c.Item2 < now + CertificateReview.Month),
+                .Where(c => c.Item2 < now + CertificateReview.ExpiryWarningPeriod),
         ];
         return ending.Length == 0 ? []
             : [$"Certificates expire within 30 days, the first on {CertificateChecks.Time(ending.Min(c => c.End)!.Value)}: "
@@ -93,7 +93,7 @@ internal sealed record StagedPlan(
             {
                 Before = before,
                 After = after,
-                MakeAsync = (_, _) => Task.FromResult(folder.Files.WriteText(path, after)),
+                ApplyAsync = (_, _) => Task.FromResult(folder.Files.WriteText(path, after)),
             };
     }
 
@@ -108,7 +108,7 @@ internal sealed record StagedPlan(
                 isNew ? "absent" : "absent: " + string.Join(", ", names))
             {
                 IsIndependent = true,
-                MakeAsync = (time, token) => folder.Certificates(topology, member, time).EnsureAsync(CertificateReplacement.None, token),
+                ApplyAsync = (time, token) => folder.Certificates(topology, member, time).EnsureAsync(CertificateReplacement.None, token),
             };
     }
 }
@@ -125,7 +125,7 @@ internal sealed record WorkstationStep(string Action, EtcdMember? Member, string
     /// <summary>
     /// Runs the step with the given current time. Like the single-step cmdlet, it checks the folder again and creates only missing files.
     /// </summary>
-    public required Func<DateTimeOffset, CancellationToken, Task> MakeAsync { get; init; }
+    public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 
     /// <summary>Whether the step can run in parallel with other independent steps, after all remaining steps have finished.</summary>
     public bool IsIndependent { get; init; }

@@ -15,9 +15,9 @@ internal static class StaticPodInstaller
     /// </summary>
     /// <param name="expected">The expected state of the member's files; null to skip the check.</param>
     /// <exception cref="EtcdHostException">
-    /// <c>MemberFilesWrong</c>: files that etcd needs are missing or invalid; nothing was changed. <c>DataDirectoryStale</c>,
-    /// <c>DataDirectoryForeign</c>, <c>DataDirectoryInUse</c>: etcd would start on data that is not this member's; nothing was changed.
-    /// <c>KubeadmMissing</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>: only with <see cref="EtcdManifestGenerator.Kubeadm"/>.
+    /// <c>MemberFilesInvalid</c>: files that etcd needs are missing or invalid; nothing was changed. <c>DataDirectoryStale</c>,
+    /// <c>DataDirectoryNotAdoptable</c>, <c>DataDirectoryInUse</c>: etcd would start on data that is not this member's; nothing was changed.
+    /// <c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>: only with <see cref="EtcdManifestGenerator.Kubeadm"/>.
     /// </exception>
     public static async Task<EtcdStaticPod> InstallAsync(
         HostSession session, MemberTarget target, ExpectedFiles? expected, EtcdManifestGenerator generator, StepTools tools,
@@ -75,12 +75,12 @@ internal static class StaticPodInstaller
 
     /// <summary>Returns the changes needed to start the member. Has no side effects.</summary>
     /// <param name="manifest">The manifest to install; null to generate it with EtcdHa.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdMemberStopped</c>, and those of <see cref="StaleData.Decide"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>MemberStopped</c>, and those of <see cref="StaleData.Decide"/>.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, HostAnswer answer, string? manifest = null)
     {
         if (answer.Of(HostEtcd.StoppedQuery) is not null)
         {
-            throw new EtcdHostException(EtcdError.EtcdMemberStopped, target.HostName, target.Member) { Subject = target.Member };
+            throw new EtcdHostException(EtcdError.MemberStopped, target.HostName, target.Member) { Subject = target.Member };
         }
 
         string desired = InitialClusterState.For(target.Topology, manifest ?? EtcdManifest.Write(target.Topology, target.Member));
@@ -115,7 +115,7 @@ internal static class StaticPodInstaller
         if (findings.Length > 0)
         {
             throw new EtcdHostException(
-                EtcdError.MemberFilesWrong, target.HostName, string.Join("; ", findings))
+                EtcdError.MemberFilesInvalid, target.HostName, string.Join("; ", findings))
             { Subject = target.Member };
         }
     }

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Creates the data directory and the static pod manifest, so that the kubelet starts etcd.</summary>
 internal sealed class StaticPodPhase : HostPhase
 {
-    public override EtcdPlanPhase Part => EtcdPlanPhase.StaticPod;
-    public override string Doing => "Writing the manifest";
+    public override EtcdPlanPhase PlanPhase => EtcdPlanPhase.StaticPod;
+    public override string ProgressText => "Writing the manifest";
     public override bool StartsEtcd => true;
 
     public override IEnumerable<HostQuery> Queries(MemberTarget target) => StaticPodInstaller.Queries(target);

@@ -126,7 +126,7 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
             _startedOnData.Add(member);
         }
 
-        await session.EndEarlierRunAsync(cancellationToken);
+        await session.CleanUpInterruptedRunAsync(cancellationToken);
         return result;
     }
 
@@ -136,7 +136,7 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
         if (_startedOnData.ToArray() is { Length: > 0 } started)
         {
             ClusterView view =
-                await MemberStop.AwaitAsync(Guard, started, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
+                await MemberStop.WaitUntilHealthyAsync(Guard, started, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
             await DataComparison.CheckStartedAsync(Context.Etcd, view, started, Context.Events.Warning, cancellationToken);
         }
     }

@@ -10,7 +10,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     // etcd raises NOSPACE again with the first write that would exceed the quota.
     private const double MostOfQuota = 0.9;
 
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>: no member is healthy. <c>EtcdAlarmsUnknown</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: no member is healthy. <c>AlarmListFailed</c>.</exception>
     public static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(
         IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
@@ -30,19 +30,19 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     }
 
     /// <summary>Disarms all raised alarms of one kind, once their cause is verified to be gone. The caller holds the locks.</summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>, <c>EtcdDataNotCompared</c>, <c>EtcdStillFull</c>,
-    /// <c>EtcdSizeUnknown</c>: the alarm was not disarmed. <c>EtcdAlarmNotCleared</c>, <c>EtcdNotWritable</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>, <c>DataComparisonFailed</c>, <c>DatabaseQuotaExceeded</c>,
+    /// <c>DatabaseSizeUnknown</c>: the alarm was not disarmed. <c>AlarmDisarmFailed</c>, <c>ClusterNotWritable</c>.</exception>
     public async Task ClearAsync(IReadOnlyList<EtcdAlarm> alarms, CancellationToken cancellationToken)
     {
         ClusterView view = await quorumGuard.ObserveAsync(context.Topology.Members, cancellationToken);
-        await RequireOverAsync(alarms[0].Alarm, view, cancellationToken);
+        await RequireCauseResolvedAsync(alarms[0].Alarm, view, cancellationToken);
         foreach (EtcdAlarm alarm in alarms)
         {
             await context.Etcd.CallAsync(
                 context.Topology, EndpointOf(view), EtcdMaintenance.Disarm(alarm.MemberId, alarm.Alarm), cancellationToken);
         }
 
-        await RequireGoneAsync(alarms[0].Alarm, view, cancellationToken);
+        await RequireNotRaisedAgainAsync(alarms[0].Alarm, view, cancellationToken);
     }
 
     /// <param name="keep">The number of recent revisions to keep, for clients that still read or watch from them.</param>
@@ -53,7 +53,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         context.Events.Verbose($"{endpoint}: compacted up to revision {oldest}");
     }
 
-    private async Task RequireOverAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
+    private async Task RequireCauseResolvedAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
     {
         switch (alarm)
         {
@@ -62,15 +62,15 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
                 await DataComparison.RequireSameAsync(context.Etcd, view, cancellationToken);
                 break;
             case EtcdAlarmKind.NoSpace:
-                await RequireRoomAsync(view, cancellationToken);
+                await RequireBelowQuotaAsync(view, cancellationToken);
                 break;
             default:
-                throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, context.Topology, $"the alarm type {alarm} is unknown");
+                throw new EtcdClusterException(EtcdError.AlarmDisarmFailed, context.Topology, $"the alarm type {alarm} is unknown");
         }
     }
 
     // Tests a write, because the next write may raise the alarm again.
-    private async Task RequireGoneAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
+    private async Task RequireNotRaisedAgainAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdAlarm> left = await ListAsync(context.Etcd, view, cancellationToken);
         if (left.Count == 0)
@@ -81,13 +81,13 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
 
         if (left.FirstOrDefault(l => l.Alarm == alarm) is { } again)
         {
-            string why = $"{again} was raised again{await MostKeysAsync(view, cancellationToken)}";
-            throw new EtcdClusterException(EtcdError.EtcdAlarmNotCleared, context.Topology, why) { Subject = again };
+            string why = $"{again} was raised again{await DescribeLargestPrefixesAsync(view, cancellationToken)}";
+            throw new EtcdClusterException(EtcdError.AlarmDisarmFailed, context.Topology, why) { Subject = again };
         }
     }
 
     // Lists the prefixes with the most keys, to show what fills the database when compaction does not help.
-    private async Task<string> MostKeysAsync(ClusterView view, CancellationToken cancellationToken)
+    private async Task<string> DescribeLargestPrefixesAsync(ClusterView view, CancellationToken cancellationToken)
     {
         try
         {
@@ -102,11 +102,11 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    private async Task RequireRoomAsync(ClusterView view, CancellationToken cancellationToken)
+    private async Task RequireBelowQuotaAsync(ClusterView view, CancellationToken cancellationToken)
     {
         if (view.Quorum.Members.FirstOrDefault(m => m.Member is null) is { } other)
         {
-            throw new EtcdClusterException(EtcdError.EtcdSizeUnknown, other.Name, "the member is not in the topology") { Subject = other };
+            throw new EtcdClusterException(EtcdError.DatabaseSizeUnknown, other.Name, "the member is not in the topology") { Subject = other };
         }
 
         EtcdDefragmentation[] full =
@@ -118,14 +118,14 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         {
             string found = string.Join("; ", full.Select(d => $"{d.Member}: {EtcdHealthText.Size(d.SizeBefore)}"
                 + (d.Quota is { } quota ? $" of {EtcdHealthText.Size(quota)}" : ", quota unknown")));
-            found += await MostKeysAsync(view, cancellationToken);
-            throw new EtcdClusterException(EtcdError.EtcdStillFull, context.Topology, found) { Subject = context.Topology };
+            found += await DescribeLargestPrefixesAsync(view, cancellationToken);
+            throw new EtcdClusterException(EtcdError.DatabaseQuotaExceeded, context.Topology, found) { Subject = context.Topology };
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>.</exception>
     private static EtcdMember EndpointOf(ClusterView view) => view.Endpoint
-        ?? throw new EtcdClusterException(EtcdError.EtcdMembersUnknown, view.Quorum.Topology, string.Join("; ", view.Quorum.Problems))
+        ?? throw new EtcdClusterException(EtcdError.MemberListUnavailable, view.Quorum.Topology, string.Join("; ", view.Quorum.Problems))
         {
             Subject = view.Quorum,
         };

@@ -31,7 +31,7 @@ internal static class ClusterMeasurement
             .DistinctBy(m => m.Id).ToDictionary(m => m.Id, m => m.Name);
         return [.. members.Zip(pages).SelectMany(m => m.Second is null ? [] : Rows(topology, m.First, m.Second, names))];
 
-        Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> tell) => Task.WhenAll(members.Select(async (member, i) =>
+        Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> report) => Task.WhenAll(members.Select(async (member, i) =>
         {
             try
             {
@@ -39,7 +39,7 @@ internal static class ClusterMeasurement
             }
             catch (EtcdHaException e)
             {
-                tell(member, e);
+                report(member, e);
                 return null;
             }
         }));
@@ -57,8 +57,8 @@ internal static class ClusterMeasurement
         double? size = page.Gauge("etcd_mvcc_db_total_size_in_bytes") ?? page.Gauge("etcd_debugging_mvcc_db_total_size_in_bytes");
         (EtcdMetric Metric, double? Value, double? Limit, string Unit, string Peer)[] all =
         [
-            (EtcdMetric.LogSync, page.Percentile99("etcd_disk_wal_fsync_duration_seconds"), 0.01, "s", ""),
-            (EtcdMetric.DatabaseCommit, page.Percentile99("etcd_disk_backend_commit_duration_seconds"), 0.025, "s", ""),
+            (EtcdMetric.WalFsync, page.Percentile99("etcd_disk_wal_fsync_duration_seconds"), 0.01, "s", ""),
+            (EtcdMetric.BackendCommit, page.Percentile99("etcd_disk_backend_commit_duration_seconds"), 0.025, "s", ""),
             .. page.Labels(RoundTrip + "_bucket", "To").Select(id => (
                 EtcdMetric.PeerRoundTrip, page.Percentile99(RoundTrip, $"To=\"{id}\","), (double?)0.15, "s",
                 names.GetValueOrDefault(id, id))),
@@ -80,7 +80,7 @@ internal static class ClusterMeasurement
         });
 
         // Returns the average count per 15 minutes. A count over a shorter time is not extrapolated.
-        double? InQuarter(string name) => page.Count(name) * (page.Counted > Quarter ? Quarter / page.Counted.Value : 1);
+        double? InQuarter(string name) => page.Count(name) * (page.CountedPeriod > Quarter ? Quarter / page.CountedPeriod.Value : 1);
     }
 
     private static async Task<MetricsPage> ReadAsync(
@@ -104,7 +104,7 @@ internal static class ClusterMeasurement
             && !cancellationToken.IsCancellationRequested)
         {
             throw new EtcdClusterException(
-                e, EtcdError.EtcdMetricsUnread, member.Name, url, e.GetBaseException().Message)
+                e, EtcdError.MetricsUnavailable, member.Name, url, e.GetBaseException().Message)
             { Subject = member };
         }
     }

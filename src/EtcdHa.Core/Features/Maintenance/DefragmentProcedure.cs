@@ -19,7 +19,7 @@ internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<
     {
         ClusterView view = await Context.ObserveAsync(members, cancellationToken);
         ILookup<bool, EtcdDefragmentation> isWorthIt =
-            members.Select(m => Defragmentation.Of(view, m) with { StagingPath = Context.StagingPath }).ToLookup(policy.IsWorthIt);
+            members.Select(m => Defragmentation.Of(view, m) with { StagingPath = Context.StagingPath }).ToLookup(policy.ShouldDefragment);
         isWorthIt[false].ToList().ForEach(Context.Events.Detail);
         return [.. isWorthIt[true]];
     }

@@ -19,14 +19,14 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
 
     /// <summary>Returns the current size and quota of a member's database.</summary>
     /// <param name="view">A cluster view that includes the member's host.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSizeUnknown</c>: the member does not report its database size.</exception>
+    /// <exception cref="EtcdClusterException"><c>DatabaseSizeUnknown</c>: the member does not report its database size.</exception>
     public static EtcdDefragmentation Of(ClusterView view, EtcdMember member)
     {
         EtcdQuorumMember? found = view.Find(member);
         if (found?.Health?.DbSize is not { } size)
         {
             string why = found?.Reason ?? "it is not a member of the cluster";
-            throw new EtcdClusterException(EtcdError.EtcdSizeUnknown, member.Name, why) { Subject = member };
+            throw new EtcdClusterException(EtcdError.DatabaseSizeUnknown, member.Name, why) { Subject = member };
         }
 
         return new EtcdDefragmentation
@@ -81,7 +81,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         try
         {
             session = await context.Hosts.OpenAsync(member, cancellationToken);
-            await RequireRoomAsync(session, member, data, cancellationToken);
+            await RequireFreeSpaceAsync(session, member, data, cancellationToken);
         }
         catch (EtcdSshException e) when (!policy.IsOffline)
         {
@@ -96,16 +96,16 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
             await MemberRestart.RunAsync(quorumGuard, session!, context.Topology, member, cancellationToken, isDefragmented: true);
             took = context.Clock.GetElapsedTime(start);
         }
-        else if (data / _bytesPerSecond > policy.LongestSilence.TotalSeconds)
+        else if (data / _bytesPerSecond > policy.MaxUnresponsiveTime.TotalSeconds)
         {
             string time = (data / _bytesPerSecond).ToString("0", CultureInfo.InvariantCulture);
-            throw new EtcdClusterException(EtcdError.EtcdDefragmentationSlow, member.Name, time) { Subject = member };
+            throw new EtcdClusterException(EtcdError.DefragmentationTooSlow, member.Name, time) { Subject = member };
         }
         else
         {
             // Stop a running backup first. etcd would wait for the snapshot transfer to finish, and block all requests meanwhile.
             bool wasSaving = session is not null
-                && (await session.RunAsync("stop the running backup", BackupUnits.End, BackupEndTime, cancellationToken, repeatable: true))
+                && (await session.RunAsync("stop the running backup", BackupUnits.Stop, BackupEndTime, cancellationToken, repeatable: true))
                     .ThrowIfFailed().Answer.Value("ended") is not null;
             try
             {
@@ -115,7 +115,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
             {
                 if (wasSaving)
                 {
-                    await SaveAgainAsync(member, cancellationToken);
+                    await RetryBackupAsync(member, cancellationToken);
                 }
             }
 
@@ -128,7 +128,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
 
     // Repeats the backup that was stopped. The current leader's host takes the backup. The member's host runs the service too, so that its
     // status no longer shows the stopped run.
-    private async Task SaveAgainAsync(EtcdMember member, CancellationToken cancellationToken)
+    private async Task RetryBackupAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;
         foreach (EtcdMember host in new[] { leader, member }.DistinctBy(m => m.Name))
@@ -139,7 +139,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
     }
 
     // etcd copies the data in use to a new file next to the old one, and exits if the disk fills up.
-    private async Task RequireRoomAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
+    private async Task RequireFreeSpaceAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
     {
         string path = context.Topology.DataDirectory;
         var query = new HostQuery<long>($"stat -f -c 'free|%a|%S' -- {PosixShell.Quote(path)}\n", answer =>
@@ -150,7 +150,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         if (free < needed)
         {
             (string has, string needs) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));
-            throw new EtcdClusterException(EtcdError.EtcdDefragmentationNoRoom, member.Name, path, has, needs) { Subject = member };
+            throw new EtcdClusterException(EtcdError.DefragmentationDiskSpaceInsufficient, member.Name, path, has, needs) { Subject = member };
         }
     }
 

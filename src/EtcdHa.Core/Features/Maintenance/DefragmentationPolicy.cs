@@ -19,7 +19,7 @@ internal sealed record DefragmentationPolicy
     /// The longest time for which a member may be unresponsive. The kubelet restarts a member that fails its liveness probe for 80 s
     /// (kubeadm: 8 failures, 10 s apart).
     /// </summary>
-    public TimeSpan LongestSilence { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan MaxUnresponsiveTime { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Whether etcd is stopped for the defragmentation.</summary>
     public bool IsOffline { get; init; }
@@ -27,7 +27,7 @@ internal sealed record DefragmentationPolicy
     /// <summary>
     /// Checks whether a database should be defragmented. Above 80 % of the quota, more than 20 % of free space is enough.
     /// </summary>
-    public bool IsWorthIt(EtcdDefragmentation database)
+    public bool ShouldDefragment(EtcdDefragmentation database)
     {
         long free = database.SizeBefore - (database.InUse ?? database.SizeBefore);
         return (free >= Free && free * 100 >= database.SizeBefore * FreePercent)

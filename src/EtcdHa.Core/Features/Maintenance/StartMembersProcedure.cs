@@ -13,7 +13,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
     {
         // The first failure stops the phase, so start the cleanly stopped members first and the unreachable hosts last.
         ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberStatuses.Of(state, m, state.Find(m), ""))
-            .Where(m => m.State is not (EtcdMemberState.Serving or EtcdMemberState.Learning))
+            .Where(m => m.State is not (EtcdMemberState.Serving or EtcdMemberState.CatchingUp))
             .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 })
             .ToLookup(m => m.State is EtcdMemberState.Stopped or EtcdMemberState.Down or EtcdMemberState.Unknown);
         EtcdMember[] startable = [.. down[true].Select(m => m.Member!)];
@@ -29,7 +29,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             LeftOut =
             [
                 .. down[false].Select(m => new Failure(
-                    new EtcdClusterException(EtcdError.EtcdMemberNotStartable, m.Member, m.Reason, m.Remedy), m.Member)),
+                    new EtcdClusterException(EtcdError.MemberNotStartable, m.Member, m.Reason, m.Remedy), m.Member)),
             ],
         };
     }
@@ -44,7 +44,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             async (member, token) => await MemberStop.StartAsync(QuorumGuard, await Context.Hosts.OpenAsync(member, token), member, token),
             cancellationToken);
         ClusterView view =
-            await MemberStop.AwaitAsync(QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
+            await MemberStop.WaitUntilHealthyAsync(QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
 
         // If the cluster had a quorum, the quorum guard has already compared each member's data.
         if (!hadQuorum)

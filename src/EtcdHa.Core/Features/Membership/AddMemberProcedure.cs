@@ -56,12 +56,12 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
         bool isInTopology = current.Members.Any(m => m.Name == added.Name);
         if (isInTopology && list.Find(added) is { IsLearner: false } found)
         {
-            throw new EtcdClusterException(EtcdError.EtcdMemberExists, added.Name, Context.Topology) { Subject = found };
+            throw new EtcdClusterException(EtcdError.MemberAlreadyExists, added.Name, Context.Topology) { Subject = found };
         }
 
         if (list.Cluster.Members.FirstOrDefault(m => EtcdImage.VersionOf(m.Health?.Version ?? "") is { Major: 3, Minor: < 4 }) is { } old)
         {
-            throw new EtcdClusterException(EtcdError.EtcdLearnersUnknown, old.Name, old.Health!.Version) { Subject = old };
+            throw new EtcdClusterException(EtcdError.LearnersUnsupported, old.Name, old.Health!.Version) { Subject = old };
         }
 
         EtcdMember[] members = isInTopology ? [.. current.Members.Select(m => m.Name == added.Name ? added : m)]

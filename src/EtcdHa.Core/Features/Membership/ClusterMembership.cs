@@ -41,7 +41,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public Task RequireNotForeignAsync(CancellationToken cancellationToken)
         => context.Guard?.CheckNewHostAsync(Member, cancellationToken) ?? Task.CompletedTask;
 
-    /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, and <c>EtcdUpgradeSkips</c> or <c>EtcdDowngraded</c> if the member's
+    /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, and <c>UpgradeSkipsVersion</c> or <c>DowngradeUnsupported</c> if the member's
     /// etcd cannot join the others.</exception>
     public Task RequireSafeJoinAsync(CancellationToken cancellationToken) => Task.WhenAll(
         _quorumGuard.RequireAsync(
@@ -68,7 +68,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <summary>Checks the new address of a member that moves, and reports each peer that cannot reach it.</summary>
     /// <param name="id">The member's ID in etcd's member list.</param>
-    /// <exception cref="EtcdHostException"><c>MemberIdentityChanges</c>, <c>EtcdMemberStopped</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>MemberIdentityConflict</c>, <c>MemberStopped</c>.</exception>
     public async Task RequireMovableAsync(string id, CancellationToken cancellationToken)
     {
         await RequireSameHostAsync(id, cancellationToken);
@@ -78,18 +78,18 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public Task RequireSafeRemovalAsync(CancellationToken cancellationToken)
         => _quorumGuard.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
 
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>.</exception>
     public Task RequireQuorumWithoutAsync(CancellationToken cancellationToken)
         => _quorumGuard.RequirePossibleAsync(Removal, cancellationToken);
 
     /// <summary>Waits until the member is healthy.</summary>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     public async Task<ClusterView> RequireHealthyAsync(CancellationToken cancellationToken)
     {
-        ClusterView view = await ObserveUntilAsync(Serves, cancellationToken);
+        ClusterView view = await ObserveUntilAsync(IsHealthy, cancellationToken);
         string why = view.Find(Member)?.Reason ?? "the member is not in etcd's member list";
-        return Serves(view) ? view
-            : throw new EtcdTimeoutException(EtcdError.EtcdNotBack, Member, context.Settings.HealthTimeout.TotalSeconds, why);
+        return IsHealthy(view) ? view
+            : throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, Member, context.Settings.HealthTimeout.TotalSeconds, why);
     }
 
     /// <summary>Checks whether the member's host has a record of an unfinished change with the given finishing command.</summary>
@@ -102,7 +102,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => (await _quorumGuard.ObserveHostAsync(Member, cancellationToken)).Data.Owner
             is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster;
 
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
     public Task AddLearnerAsync(CancellationToken cancellationToken)
         => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumStep.Add, []), cancellationToken);
 
@@ -112,13 +112,13 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => InstallPhase.RunAsync(context, _request, new() { CatchUpTimeout = catchUp }, cancellationToken);
 
     /// <param name="catchUp">How long to wait for the learner to catch up with the cluster.</param>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotCaughtUp</c>: the member is still a learner, which does not affect the
+    /// <exception cref="EtcdTimeoutException"><c>LearnerCatchUpTimeout</c>: the member is still a learner, which does not affect the
     /// quorum.</exception>
     public async Task PromoteAsync(TimeSpan catchUp, CancellationToken cancellationToken)
     {
-        string id = (await AwaitDataAsync(catchUp, cancellationToken)).Id!;
+        string id = (await WaitForCatchUpAsync(catchUp, cancellationToken)).Id!;
         await _quorumGuard.ChangeMembersAsync(new LearnerPromoted(id), new(EtcdQuorumStep.Promote, Member), cancellationToken);
-        await ObserveUntilAsync(Serves, cancellationToken);
+        await ObserveUntilAsync(IsHealthy, cancellationToken);
     }
 
     /// <summary>Removes a learner that never started, because no other member could join while it is listed.</summary>
@@ -137,11 +137,11 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     /// <summary>Removes the member from etcd's member list.</summary>
     /// <param name="onlyDead">Whether to refuse the removal if the member has become healthy in the meantime.</param>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>, <c>EtcdMemberServes</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>, <c>MemberAlreadyHealthy</c>.</exception>
     public Task RemoveAsync(string id, bool onlyDead, CancellationToken cancellationToken) => _quorumGuard.ChangeMembersAsync(
         new MemberRemoved(id), Removal, cancellationToken,
-        view => onlyDead && view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { Service: EtcdMemberService.Serving } back
-            ? new EtcdClusterException(EtcdError.EtcdMemberServes, Member.Name) { Subject = back }
+        view => onlyDead && view.Quorum.Members.FirstOrDefault(m => m.Id == id) is { ServingState: EtcdServingState.Serving } back
+            ? new EtcdClusterException(EtcdError.MemberAlreadyHealthy, Member.Name) { Subject = back }
             : null);
 
     /// <summary>Removes a member that clients may still use, as <see cref="QuorumGuard.RemoveAsync"/> does. A repair does not use this,
@@ -162,7 +162,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         {
             if (await ClearHostAsync(isForGood, token) is null && !isForGood)
             {
-                throw new EtcdClusterException(EtcdError.EtcdMemberNotCleared, Member.Name) { Subject = Member };
+                throw new EtcdClusterException(EtcdError.MemberCleanupFailed, Member.Name) { Subject = Member };
             }
         },
     };
@@ -171,7 +171,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// Clears the CORRUPT alarm after verifying that the remaining members have the same data. No member can be added while the alarm is
     /// active.
     /// </summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdDataDiffers</c>, <c>EtcdDataNotCompared</c>, <c>EtcdAlarmNotCleared</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>, <c>DataComparisonFailed</c>, <c>AlarmDisarmFailed</c>.</exception>
     public async Task ClearCorruptAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
@@ -187,8 +187,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// <param name="isForGood">Whether to also move aside the certificates and the kubelet's drop-in and configuration.</param>
     /// <returns>The files that were moved. Returns null, after a warning, if the host is unreachable or now belongs to another
     /// cluster.</returns>
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>: nothing on the host was changed.</exception>
-    /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member; <c>EtcdStillRuns</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: nothing on the host was changed.</exception>
+    /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member; <c>EtcdStopTimeout</c>.</exception>
     public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isForGood, CancellationToken cancellationToken)
     {
         KubeletOptions options = KubeletOptions.Of(Topology, Member);
@@ -216,10 +216,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
             // Check that the data is not in use: another run may have added the member again, or the address may belong to another member's
             // host.
-            EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsListKnown, cancellationToken)).Quorum;
-            if (!now.IsListKnown)
+            EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsMemberListKnown, cancellationToken)).Quorum;
+            if (!now.IsMemberListKnown)
             {
-                throw new EtcdClusterException(EtcdError.EtcdMembersUnknown, Topology, string.Join("; ", now.Problems)) { Subject = now };
+                throw new EtcdClusterException(EtcdError.MemberListUnavailable, Topology, string.Join("; ", now.Problems)) { Subject = now };
             }
 
             if (seen.DataIds is { } ids && now.Members.FirstOrDefault(m => m.Id == EtcdIds.Hex(ids.MemberId)) is { } still)
@@ -268,7 +268,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 $"{other}: kubeadmcfg.yaml still lists the old members ({error.Message}). Run Install-EtcdCluster to update it.");
     }
 
-    private bool Serves(ClusterView view) => view.Find(Member) is { Service: EtcdMemberService.Serving };
+    private bool IsHealthy(ClusterView view) => view.Find(Member) is { ServingState: EtcdServingState.Serving };
 
     // Returns the last view if the timeout expires.
     private Task<ClusterView> ObserveUntilAsync(Func<ClusterView, bool> isReached, CancellationToken cancellationToken)
@@ -284,12 +284,12 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         if (found != id)
         {
             string change = $"{Topology.DataDirectory} should hold the data of member {id} (found: {found})";
-            throw new EtcdHostException(EtcdError.MemberIdentityChanges, session.HostName, Member.Name, change) { Subject = Member };
+            throw new EtcdHostException(EtcdError.MemberIdentityConflict, session.HostName, Member.Name, change) { Subject = Member };
         }
 
         if (seen.Stopped is not null)
         {
-            throw new EtcdHostException(EtcdError.EtcdMemberStopped, session.HostName, Member) { Subject = Member };
+            throw new EtcdHostException(EtcdError.MemberStopped, session.HostName, Member) { Subject = Member };
         }
     }
 
@@ -305,10 +305,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             {
                 HostSession session = await context.Hosts.OpenAsync(other, token);
                 RemoteOutput answer = await session.RunAsync("test a connection", script, TimeSpan.FromSeconds(30), token);
-                CheckResult way = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
-                if (way.Severity == EtcdCheckSeverity.Error)
+                CheckResult path = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
+                if (path.Severity == EtcdCheckSeverity.Error)
                 {
-                    throw new EtcdHostException(EtcdError.HostNotFit, session.HostName, $"{way.Finding}. {way.Remedy}") { Subject = other };
+                    throw new EtcdHostException(EtcdError.PreflightFailed, session.HostName, $"{path.Finding}. {path.Remedy}") { Subject = other };
                 }
             },
             cancellationToken);
@@ -326,9 +326,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     // etcd allows promotion at 90 % of the leader's index. That can be far behind, and a few entries can hold a lot of data, so this limit
     // is stricter.
-    private static ulong MostBehind(ulong desired) => Math.Clamp(desired / 100, 10, 1000);
+    private static ulong MaxLag(ulong desired) => Math.Clamp(desired / 100, 10, 1000);
 
-    private async Task<EtcdQuorumMember> AwaitDataAsync(TimeSpan limit, CancellationToken cancellationToken)
+    private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         Poll poll = context.StartPoll(limit);
         while (true)
@@ -337,7 +337,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             EtcdQuorumMember? found = view.Find(Member);
             ulong has = found?.Health?.RaftIndex ?? 0;
             ulong desired = view.Quorum.Members.Max(m => m.Health?.RaftIndex) ?? 0;
-            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && has + MostBehind(desired) >= desired))
+            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && has + MaxLag(desired) >= desired))
             {
                 return found;
             }
@@ -348,7 +348,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             context.Events.Progress(Member, $"Waiting for the member to catch up: {how}");
             if (!await poll.NextAsync(cancellationToken))
             {
-                throw new EtcdTimeoutException(EtcdError.EtcdNotCaughtUp, Member.Name, limit.TotalSeconds, how) { Subject = Member };
+                throw new EtcdTimeoutException(EtcdError.LearnerCatchUpTimeout, Member.Name, limit.TotalSeconds, how) { Subject = Member };
             }
         }
     }

@@ -11,16 +11,16 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     /// <summary>The current topology, with the running cluster's ID.</summary>
     public EtcdTopology Current => context.Topology with { ClusterId = cluster.ClusterId };
 
-    /// <exception cref="EtcdTopologyException"><c>MembersOneAtATime</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>SingleMemberRequired</c>.</exception>
     public static EtcdMember OneOf(ClusterContext context, IReadOnlyList<EtcdMember> members) => members is [{ } one] ? one
-        : throw new EtcdTopologyException(EtcdError.MembersOneAtATime, string.Join(", ", members)) { Subject = context.Topology };
+        : throw new EtcdTopologyException(EtcdError.SingleMemberRequired, string.Join(", ", members)) { Subject = context.Topology };
 
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>.</exception>
     public static async Task<MemberList> ReadAsync(ClusterContext context, CancellationToken cancellationToken)
     {
         EtcdQuorum found = (await context.ObserveAsync([], cancellationToken)).Quorum;
-        return found.IsListKnown ? new(context, found)
-            : throw new EtcdClusterException(EtcdError.EtcdMembersUnknown, context.Topology, string.Join("; ", found.Problems))
+        return found.IsMemberListKnown ? new(context, found)
+            : throw new EtcdClusterException(EtcdError.MemberListUnavailable, context.Topology, string.Join("; ", found.Problems))
             {
                 Subject = found,
             };
@@ -29,7 +29,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     /// <summary>Reads the member list, and requires that every other member is a voter at the address that the topology lists.</summary>
     /// <param name="before">The member that is to change.</param>
     /// <param name="after">The same member as an interrupted run may have left it.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersUnknown</c>, <c>EtcdMembersDiffer</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>, <c>MemberListMismatch</c>.</exception>
     public static async Task<MemberList> ReadAsync(
         ClusterContext context, EtcdMember before, EtcdMember after, CancellationToken cancellationToken)
     {
@@ -53,7 +53,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
         => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
 
     /// <summary>Returns the entry of a voter that keeps its ID through the change.</summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdMembersDiffer</c>: the member is not listed, or is a learner.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListMismatch</c>: the member is not listed, or is a learner.</exception>
     public EtcdQuorumMember Voter(EtcdMember before, EtcdMember after)
         => (Find(before) ?? Find(after)) is { IsLearner: false } found ? found : throw Differs($"{before} is not a voting member");
 
@@ -73,7 +73,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     }
 
     public EtcdClusterException Differs(string difference)
-        => new(EtcdError.EtcdMembersDiffer, context.Topology, difference, RefreshCommand.For(context.Topology, context.StagingPath))
+        => new(EtcdError.MemberListMismatch, context.Topology, difference, RefreshCommand.For(context.Topology, context.StagingPath))
         {
             Subject = cluster,
         };

@@ -80,7 +80,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
             ],
             Apply = token => UpdateTopologyAsync(changed, desired, warnings, token),
         },
-        new("verify-cluster", status == EtcdMembershipStatus.Left ? "Count the healthy members" : "Verify the member's health and its data")
+        new("verify-cluster", status == EtcdMembershipStatus.Removed ? "Count the healthy members" : "Verify the member's health and its data")
         {
             Verify = token => VerifyAsync(changed, status, token),
         },
@@ -124,7 +124,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
                 "The API servers still use the old list of members. To update them, pipe the result into Update-EtcdExternalConfig.");
         }
 
-        if (status == EtcdMembershipStatus.Left)
+        if (status == EtcdMembershipStatus.Removed)
         {
             Report(changed.Member, changed.RemovedId, status, await Context.With(Topology).ObserveAsync([], cancellationToken));
             return;

@@ -72,7 +72,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
         if (due.Any(r => r.Source == RenewalSource.Requests))
         {
             throw new EtcdCertificateException(
-                EtcdError.CertificateAuthorityKeyMissing, Context.Staging.CaKeyPath, member.Name, string.Join(", ", Certificates));
+                EtcdError.CaKeyMissing, Context.Staging.CaKeyPath, member.Name, string.Join(", ", Certificates));
         }
 
         await renewal.RenewAllAsync(isCheck ? [] : due, _ => { }, cancellationToken);

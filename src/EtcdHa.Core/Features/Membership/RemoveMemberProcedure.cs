@@ -32,7 +32,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
                 IsPointOfNoReturn = true,
             }.When(state.Id is not null),
             leaving.ClearHost("clear-host", isForGood: true),
-            .. Finish(leaving, state.Desired, EtcdMembershipStatus.Left, keyWarning),
+            .. Finish(leaving, state.Desired, EtcdMembershipStatus.Removed, keyWarning),
         ]);
     }
 
@@ -46,7 +46,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
         };
         if (desired.Members.Count == 0)
         {
-            throw new EtcdClusterException(EtcdError.EtcdMemberIsLast, member.Name) { Subject = member };
+            throw new EtcdClusterException(EtcdError.LastMemberNotRemovable, member.Name) { Subject = member };
         }
 
         return HasCaKey && !File.Exists(Context.Staging.CaKeyPath)

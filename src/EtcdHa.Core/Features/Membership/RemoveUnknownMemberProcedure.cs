@@ -33,13 +33,13 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
     {
         MemberList list = await MemberList.ReadAsync(Context, cancellationToken);
         EtcdQuorumMember other = list.Cluster.Members.FirstOrDefault(m => m.Id == id)
-            ?? throw new EtcdClusterException(EtcdError.EtcdMemberIdUnknown, id) { Subject = list.Cluster };
+            ?? throw new EtcdClusterException(EtcdError.MemberIdNotFound, id) { Subject = list.Cluster };
 
         // After a move, an old topology no longer has the member's address. If two entries match one topology member, the first entry is
         // that member.
         return other.Member is { } own && list.Cluster.Members.First(m => m.Member?.Name == own.Name) == other
-            && (ClusterView.Works(other) || list.Find(own) == other)
-            ? throw new EtcdClusterException(EtcdError.EtcdMemberIdInTopology, id, own) { Subject = own }
+            && (ClusterView.IsHealthy(other) || list.Find(own) == other)
+            ? throw new EtcdClusterException(EtcdError.MemberIdInTopology, id, own) { Subject = own }
             : list.Cluster;
     }
 
@@ -54,6 +54,6 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
                 + "keep restarting etcd.");
         }
 
-        Report(new(other.Name), id, EtcdMembershipStatus.Left, view);
+        Report(new(other.Name), id, EtcdMembershipStatus.Removed, view);
     }
 }

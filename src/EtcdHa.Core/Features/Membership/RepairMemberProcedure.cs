@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Membership;
 internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembership Joining, EtcdQuorumMember? Listed)
 {
     /// <summary>Whether the member is healthy but its data differs from the majority's.</summary>
-    public bool HasOtherData { get; init; }
+    public bool HasDivergedData { get; init; }
 
     /// <summary>Whether an earlier run has started the new member, so that only the last steps of the join remain.</summary>
     public bool IsStarted { get; init; }
@@ -22,7 +22,7 @@ internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembe
 
     public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];
 
-    public bool IsElsewhere => Leaving.Member.Address != Joining.Member.Address;
+    public bool ChangesHost => Leaving.Member.Address != Joining.Member.Address;
 }
 
 /// <summary>Replaces a member: removes it from the cluster, and adds it again with data from the others.</summary>
@@ -39,7 +39,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
     protected override ProcedurePlan Plan(RepairMemberState state)
     {
         (ClusterMembership leaving, ClusterMembership joining) = (state.Leaving, state.Joining);
-        ClusterMembership removed = state.IsElsewhere ? leaving : joining;
+        ClusterMembership removed = state.ChangesHost ? leaving : joining;
         string newUrl = joining.Member.ClientUrl(joining.Topology);
         Phase[] replace =
         [
@@ -47,10 +47,10 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             {
                 Preconditions = [removed.RequireSafeRemovalAsync, removed.RequireQuorumWithoutAsync],
                 Pending = Change.OnCluster($"remove member {state.Listed?.Id}"),
-                Apply = token => removed.RemoveAsync(state.Listed!.Id!, onlyDead: !state.HasOtherData, token),
+                Apply = token => removed.RemoveAsync(state.Listed!.Id!, onlyDead: !state.HasDivergedData, token),
                 IsPointOfNoReturn = true,
             }.When(state.Listed?.Id is not null),
-            leaving.ClearHost("clear-old-host", isForGood: true).When(state.IsElsewhere),
+            leaving.ClearHost("clear-old-host", isForGood: true).When(state.ChangesHost),
             MemberCertificatesPhase.For(Context.With(joining.Topology), state.WithoutCertificates),
             joining.ClearHost("clear-host", isForGood: false),
             new("clear-corrupt-alarm", "Verify that the other members have the same data, if the CORRUPT alarm is raised")
@@ -76,7 +76,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
                 joining, joining.Topology, EtcdMembershipStatus.Replaced,
                 newUrl == member.ClientUrl(leaving.Topology) ? null
                     : $"{member} now serves clients at {newUrl}. Run Update-EtcdExternalConfig to update the API servers.",
-                !state.IsElsewhere || !leaving.Topology.HoldsCaKey(member) ? null
+                !state.ChangesHost || !leaving.Topology.HoldsCaKey(member) ? null
                     : $"The old host of {member} still has a copy of the CA key, in {leaving.Topology.CertificatesDirectory} "
                         + "or in a renamed directory beside it. Delete the key before the host is reused."),
         ])
@@ -105,19 +105,19 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         bool isRecorded = await joining.IsRecordedAsync(FinishCommand(repaired), cancellationToken);
 
         // If the member is healthy and its host has a record of this repair, an interrupted run has already promoted it.
-        bool isHealthy = old is { Service: EtcdMemberService.Serving };
-        bool hasOtherData = isHealthy && await HasOtherDataAsync(cancellationToken);
+        bool isHealthy = old is { ServingState: EtcdServingState.Serving };
+        bool hasOtherData = isHealthy && await HasDivergedDataAsync(cancellationToken);
         if (isHealthy && !hasOtherData && !(isRecorded && there == old))
         {
-            throw new EtcdClusterException(EtcdError.EtcdMemberServes, member.Name) { Subject = old };
+            throw new EtcdClusterException(EtcdError.MemberAlreadyHealthy, member.Name) { Subject = old };
         }
 
         await joining.RequireNotForeignAsync(cancellationToken);
         return new(For(list.Current, member), joining, old ?? there)
         {
-            HasOtherData = hasOtherData,
+            HasDivergedData = hasOtherData,
             HasPassedPreflight = isRecorded && there is { IsLearner: true },
-            IsStarted = there is not null && ClusterView.Works(there) && !hasOtherData,
+            IsStarted = there is not null && ClusterView.IsHealthy(there) && !hasOtherData,
             WithoutCertificates = await MemberCertificatesPhase.FindAsync(Context.With(desired), [joining.Member], cancellationToken),
         };
     }
@@ -128,10 +128,10 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
     private string Summary(RepairMemberState state)
     {
         EtcdMember repaired = state.Joining.Member;
-        string where = state.IsElsewhere ? $" at {repaired.Address} ({Context.Hosts.NameOf(repaired)})" : "";
+        string where = state.ChangesHost ? $" at {repaired.Address} ({Context.Hosts.NameOf(repaired)})" : "";
         string why = state.IsStarted ? "resumed"
             : state.Listed is null ? "it is not a member of the cluster"
-            : state.HasOtherData ? "its data differs from the other members'"
+            : state.HasDivergedData ? "its data differs from the other members'"
             : state.Listed.Reason;
         return $"Replace {member} ({why}): remove it from the cluster and add it again{where}. Its data directory is renamed, not deleted";
     }
@@ -145,7 +145,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         return member with { Address = address, SshTarget = SshTarget ?? own };
     }
 
-    private async Task<bool> HasOtherDataAsync(CancellationToken cancellationToken)
+    private async Task<bool> HasDivergedDataAsync(CancellationToken cancellationToken)
         => (await DataComparison.CompareAsync(Context.Etcd, await Context.ObserveAsync([], cancellationToken), cancellationToken))
-            .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Differs);
+            .Any(row => row.Member?.Name == member.Name && row.State == EtcdDataState.Inconsistent);
 }

@@ -48,8 +48,8 @@ internal sealed class CertificatesCheck : IHostCheck
                 Kind, text, "Use the staging folder that this host's cluster was built with. "
                     + "If you no longer need that cluster, move its certificates aside on the host."),
             FileFindingKind.Unexpected => Warn(Kind, text, "Remove the file manually, unless it is needed."),
-            FileFindingKind.Absent => Warn(Kind, text, "Run Copy-EtcdMemberFiles to copy the file.") with { IsMended = true },
-            _ => Warn(Kind, text, "Run Copy-EtcdMemberFiles to replace the file.") with { IsMended = true },
+            FileFindingKind.Absent => Warn(Kind, text, "Run Copy-EtcdMemberFiles to copy the file.") with { IsFixedByInstall = true },
+            _ => Warn(Kind, text, "Run Copy-EtcdMemberFiles to replace the file.") with { IsFixedByInstall = true },
         };
     }
 }

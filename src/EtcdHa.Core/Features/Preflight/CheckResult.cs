@@ -9,7 +9,7 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
     public object? Value { get; init; }
 
     /// <summary>Whether a step of the installation fixes the finding.</summary>
-    public bool IsMended { get; init; }
+    public bool IsFixedByInstall { get; init; }
 
     /// <summary>The ID of the error that a later step would fail with.</summary>
     public string? ErrorId { get; init; }

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Features.Preflight;
 /// </summary>
 internal static class ClockCheck
 {
-    private static readonly TimeSpan Noticeable = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan TooMuch = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WarningThreshold = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ErrorThreshold = TimeSpan.FromSeconds(30);
 
     /// <summary>Returns one or two results per host, in the order of the samples.</summary>
     public static IReadOnlyList<IReadOnlyList<CheckResult>> Evaluate(IReadOnlyList<ClockSample?> samples)
@@ -25,25 +25,25 @@ internal static class ClockCheck
     {
         TimeSpan skew = sample.Offset - median;
         TimeSpan certain = skew.Duration() - sample.Uncertainty;
-        string told = hosts == 1
+        string reported = hosts == 1
             ? "not compared, because only one host was inspected"
-            : $"{Words(skew)} the median of {hosts} hosts, accurate to {Seconds(sample.Uncertainty)}";
+            : $"{DescribeSkew(skew)} the median of {hosts} hosts, accurate to {Seconds(sample.Uncertainty)}";
         const string Remedy = "Synchronize all hosts with chrony or systemd-timesyncd: "
             + "run timedatectl set-ntp true, then check with timedatectl.";
-        yield return certain > TooMuch ? Error(EtcdHostCheckKind.Clock, told, Remedy) with { Value = skew }
-            : certain > Noticeable ? Warn(EtcdHostCheckKind.Clock, told, Remedy) with { Value = skew }
-            : Pass(EtcdHostCheckKind.Clock, told, skew);
-        if (sample.Offset.Duration() - sample.Uncertainty > TooMuch)
+        yield return certain > ErrorThreshold ? Error(EtcdHostCheckKind.Clock, reported, Remedy) with { Value = skew }
+            : certain > WarningThreshold ? Warn(EtcdHostCheckKind.Clock, reported, Remedy) with { Value = skew }
+            : Pass(EtcdHostCheckKind.Clock, reported, skew);
+        if (sample.Offset.Duration() - sample.Uncertainty > ErrorThreshold)
         {
             yield return Warn(
                 EtcdHostCheckKind.Clock,
-                $"{Words(sample.Offset)} the workstation's clock, which sets the validity period of new certificates",
+                $"{DescribeSkew(sample.Offset)} the workstation's clock, which sets the validity period of new certificates",
                 "Correct the clock that is wrong. A host rejects a certificate whose start time is ahead of its own clock.") with
             { Target = "workstation", Value = sample.Offset };
         }
     }
 
-    private static string Words(TimeSpan skew) => $"{Seconds(skew.Duration())} {(skew < TimeSpan.Zero ? "behind" : "ahead of")}";
+    private static string DescribeSkew(TimeSpan skew) => $"{Seconds(skew.Duration())} {(skew < TimeSpan.Zero ? "behind" : "ahead of")}";
 
     private static string Seconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.00} s");
 }

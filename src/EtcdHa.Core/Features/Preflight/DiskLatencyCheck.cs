@@ -59,11 +59,11 @@ internal static class DiskLatencyCheck
         }
 
         double percentile = Within(0.99), ninety = Within(0.9);
-        string told = FormattableString.Invariant(
+        string reported = FormattableString.Invariant(
             $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, 90 % within {ninety:0.0} ms");
-        CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, told, Remedy(percentile))
-            : percentile > Slow.TotalMilliseconds ? Warn(Kind, told, Remedy(percentile))
-            : Pass(Kind, told);
+        CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, reported, Remedy(percentile))
+            : percentile > Slow.TotalMilliseconds ? Warn(Kind, reported, Remedy(percentile))
+            : Pass(Kind, reported);
         return result with { Value = TimeSpan.FromMilliseconds(percentile) };
 
         double Within(double share) => times[(int)Math.Ceiling(share * times.Length) - 1];

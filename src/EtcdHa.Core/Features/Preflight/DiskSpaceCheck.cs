@@ -12,8 +12,8 @@ internal sealed class DiskSpaceCheck : IHostCheck
 {
     private const string KubeletDirectory = "/var/lib/kubelet";
     private const long MiB = 1024 * 1024;
-    private const long FewInodes = 1000;
-    private const long NoInodes = 50;
+    private const long InodeWarningThreshold = 1000;
+    private const long InodeErrorThreshold = 50;
 
     // Also measure the member's existing data, which counts toward the space that the member needs.
     public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + $$"""
@@ -46,17 +46,17 @@ internal sealed class DiskSpaceCheck : IHostCheck
         (long needed, long desired) = isData ? (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member))
             : path == KubeletDirectory ? (16 * MiB, 512 * MiB)
             : (4 * MiB, 16 * MiB);
-        string told = $"{path} has {Size(free)}" + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
+        string reported = $"{path} has {Size(free)}" + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
         string room = $"Free up space on the file system of {path}";
-        CheckResult result = free + held < needed || inodes < NoInodes
-            ? Error(Kind, $"{told}; at least {Size(needed)} and {NoInodes} inodes are required", $"{room}.")
-            : inodes < FewInodes
-                ? Warn(Kind, $"{told}: low on inodes", $"Remove files from the file system of {path}, or re-create it with more inodes.")
-            : free + held >= desired ? Pass(Kind, told)
+        CheckResult result = free + held < needed || inodes < InodeErrorThreshold
+            ? Error(Kind, $"{reported}; at least {Size(needed)} and {InodeErrorThreshold} inodes are required", $"{room}.")
+            : inodes < InodeWarningThreshold
+                ? Warn(Kind, $"{reported}: low on inodes", $"Remove files from the file system of {path}, or re-create it with more inodes.")
+            : free + held >= desired ? Pass(Kind, reported)
             : isData ? Warn(
-                Kind, $"{told}; {Size(desired)} is recommended (three times etcd's quota, for the database, snapshots and defragmentation)",
+                Kind, $"{reported}; {Size(desired)} is recommended (three times etcd's quota, for the database, snapshots and defragmentation)",
                 $"{room}, or lower {EtcdQuota.Flag}.")
-            : Warn(Kind, $"{told}; {Size(desired)} is recommended", $"{room}.");
+            : Warn(Kind, $"{reported}; {Size(desired)} is recommended", $"{room}.");
         return result with { Value = free };
     }
 

@@ -6,13 +6,13 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>Runs the preflight queries on one host and collects the results.</summary>
-internal sealed class HostExamination(PreflightHost host, PreflightSubject subject, string marker, TimeProvider clock)
+internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subject, string marker, TimeProvider clock)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
     // Ctrl+C must return to the prompt within 2 s. The remote shell has its own mechanism for stopping an unresponsive script.
-    private static readonly TimeSpan HurriedStopTimeout = TimeSpan.FromSeconds(0.3);
+    private static readonly TimeSpan CancelledStopTimeout = TimeSpan.FromSeconds(0.3);
 
     private static readonly IHostCheck[] Checks =
     [
@@ -28,7 +28,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
 
     public PreflightSubject Subject => subject;
 
-    public HostAnswer? Look { get; private set; }
+    public HostAnswer? Inspection { get; private set; }
     public ClockSample? Clock { get; private set; }
 
     /// <summary>Inspects the host in one round trip. A failure is recorded as a check result instead of being thrown.</summary>
@@ -47,11 +47,11 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
             new(TemporaryListener.Script(subject, marker)),
             new(ClockSample.Script("last")),
         ];
-        DateTimeOffset asked = clock.GetUtcNow();
+        DateTimeOffset requested = clock.GetUtcNow();
         try
         {
-            Look = await session.QueryAsync(queries, cancellationToken, mayFail: true, host.Known);
-            Clock = ClockSample.Of(asked, clock.GetUtcNow(), Look.Values("clock"));
+            Inspection = await session.QueryAsync(queries, cancellationToken, mayFail: true, host.Known);
+            Clock = ClockSample.Of(requested, clock.GetUtcNow(), Inspection.Values("clock"));
         }
         catch (EtcdHaException e)
         {
@@ -65,17 +65,17 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
     /// <summary>Tests the connections and checks the images, and measures disk latency in parallel.</summary>
     public async Task ProbeAsync(IEnumerable<(EtcdMember Member, int Port)> endpoints, CancellationToken cancellationToken)
     {
-        if (Look is null)
+        if (Inspection is null)
         {
             return;
         }
 
         Task<RemoteAnswer> probe = RunAsync(
-            EtcdHostCheckKind.Reachability, "test connections", [ReachabilityCheck.Script(endpoints), ImageCheck.Script(subject, Look)],
+            EtcdHostCheckKind.Reachability, "test connections", [ReachabilityCheck.Script(endpoints), ImageCheck.Script(subject, Inspection)],
             ProbeTimeout, cancellationToken);
         if (!subject.Options.SkipDiskLatency)
         {
-            string[] writes = [DiskLatencyCheck.Script(subject.Topology, subject.Options.IsVerdictEnough)];
+            string[] writes = [DiskLatencyCheck.Script(subject.Topology, subject.Options.SkipsExactMeasurements)];
             _results.Enqueue(DiskLatencyCheck.Evaluate(
                 await RunAsync(EtcdHostCheckKind.DiskLatency, "time disk writes", writes, DiskLatencyCheck.Timeout, cancellationToken)));
         }
@@ -89,9 +89,9 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
     /// <param name="isHurried">Whether Ctrl+C was pressed. If so, the method does not wait for an unresponsive host.</param>
     public async Task StopListenerAsync(bool isHurried)
     {
-        if (host.Session is not null && (Look is null || Look.Value("listener-started") is not null))
+        if (host.Session is not null && (Inspection is null || Inspection.Value("listener-started") is not null))
         {
-            using CancellationTokenSource limit = new(isHurried ? HurriedStopTimeout : StopTimeout);
+            using CancellationTokenSource limit = new(isHurried ? CancelledStopTimeout : StopTimeout);
             try
             {
                 _stopped = await RunAsync(
@@ -105,21 +105,21 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
     }
 
     /// <summary>Returns whether a process listens on the given port of the member; null if the host could not be inspected.</summary>
-    public bool? IsListening(int port) => Look is null ? null
-        : ListeningSocket.Read(Look).Any(s => s.Holds(IPAddress.Parse(subject.Member.Address), port))
-            || (_stopped.Values("listener-was").Contains("listening") && Look.Values("listener").Contains($"{port}"));
+    public bool? IsListening(int port) => Inspection is null ? null
+        : ListeningSocket.Read(Inspection).Any(s => s.ConflictsWith(IPAddress.Parse(subject.Member.Address), port))
+            || (_stopped.Values("listener-was").Contains("listening") && Inspection.Values("listener").Contains($"{port}"));
 
-    public CheckResult? Image() => Look is null ? null : ImageCheck.Evaluate(subject, Look, _probe);
+    public CheckResult? Image() => Inspection is null ? null : ImageCheck.Evaluate(subject, Inspection, _probe);
 
     /// <summary>Evaluates the checks that concern only this host, and its connections to the other hosts.</summary>
     public IEnumerable<CheckResult> Evaluate(IEnumerable<ReachableEndpoint> endpoints)
     {
-        if (Look is null)
+        if (Inspection is null)
         {
             return _results;
         }
 
-        string user = Look.State.User;
+        string user = Inspection.State.User;
         return
         [
             CheckResult.Pass(EtcdHostCheckKind.Ssh, $"logged in as {user}"),
@@ -128,7 +128,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
             .. _results,
             .. Checks.SelectMany(Evaluated),
             .. ReachabilityCheck.Evaluate(_probe, subject.Member, endpoints),
-            .. ImageCheck.EvaluateSandbox(subject, Look, _probe),
+            .. ImageCheck.EvaluateSandbox(subject, Inspection, _probe),
         ];
     }
 
@@ -136,7 +136,7 @@ internal sealed class HostExamination(PreflightHost host, PreflightSubject subje
     {
         try
         {
-            return [.. check.Evaluate(subject, Look!)];
+            return [.. check.Evaluate(subject, Inspection!)];
         }
         catch (EtcdHostException e)
         {

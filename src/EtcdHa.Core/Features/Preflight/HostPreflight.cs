@@ -24,7 +24,7 @@ internal static class HostPreflight
         CancellationToken cancellationToken)
     {
         EtcdImage.For(topology);
-        HostExamination[] examinations = [.. hosts.Select(h => new HostExamination(
+        HostPreflightRun[] examinations = [.. hosts.Select(h => new HostPreflightRun(
             h, new(topology, h.Member, h.HostName, h.Expected, options, clock.GetUtcNow()), NewMarker(), clock))];
         try
         {
@@ -45,17 +45,17 @@ internal static class HostPreflight
     private static string NewMarker() => "etcdha-preflight-" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
 
     // Returns the ports on all other hosts that the given host must be able to reach.
-    private static IEnumerable<(HostExamination Host, int Port)> Ports(HostExamination of, IEnumerable<HostExamination> all)
+    private static IEnumerable<(HostPreflightRun Host, int Port)> Ports(HostPreflightRun of, IEnumerable<HostPreflightRun> all)
         => all.Where(e => e != of).SelectMany(e => TemporaryListener.Ports(e.Subject), (e, port) => (e, port));
 
-    private static IEnumerable<EtcdHostCheck> Rows(HostExamination[] examinations)
+    private static IEnumerable<EtcdHostCheck> Rows(HostPreflightRun[] examinations)
     {
-        IReadOnlyList<CheckResult?> images = ImageCheck.Compared([.. examinations.Select(e => e.Image())]);
-        HostExamination[] told = [.. examinations.Where(e => e.Look is not null)];
-        var clocks = told.Zip(ClockCheck.Evaluate([.. told.Select(e => e.Clock)])).ToDictionary();
+        IReadOnlyList<CheckResult?> images = ImageCheck.WarnOnDigestMismatch([.. examinations.Select(e => e.Image())]);
+        HostPreflightRun[] reported = [.. examinations.Where(e => e.Inspection is not null)];
+        var clocks = reported.Zip(ClockCheck.Evaluate([.. reported.Select(e => e.Clock)])).ToDictionary();
         return examinations.Zip(images).SelectMany(p =>
         {
-            (HostExamination host, CheckResult? image) = p;
+            (HostPreflightRun host, CheckResult? image) = p;
             IEnumerable<ReachableEndpoint> endpoints = Ports(host, examinations)
                 .Select(other => new ReachableEndpoint(other.Host.Subject.Member, other.Port, other.Host.IsListening(other.Port)));
             CheckResult?[] results = [.. host.Evaluate(endpoints), .. clocks.GetValueOrDefault(host, []), image];
@@ -75,7 +75,7 @@ internal static class HostPreflight
         Finding = result.Finding,
         Remedy = result.Remedy,
         Value = result.Value,
-        IsMended = result.IsMended,
+        IsFixedByInstall = result.IsFixedByInstall,
         ErrorId = result.ErrorId,
     };
 }

@@ -36,7 +36,7 @@ internal static class ImageCheck
     {
         (ImageTool? tool, _, EtcdHostException? failure) = ToolOf(subject, look);
         string image = EtcdImage.For(subject.Topology);
-        CheckResult result = failure is { Id: EtcdError.ImageToolMissing }
+        CheckResult result = failure is { Id: EtcdError.ImageToolNotFound }
                 ? CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning }
             : tool is null ? Inform(Kind, "not checked, because the container runtime could not be determined")
             : Evaluate(Kind, tool, image, answer, "", "import the image on the host, for example with ctr -n k8s.io images import");
@@ -58,7 +58,7 @@ internal static class ImageCheck
         => runtime is null ? null : ImagePuller.SandboxImage(runtime, subject.Topology);
 
     private static string Script(ImageTool tool, string image) => $$"""
-        {{tool.QueryScript(image)}}{{ImageTool.TellFound}}
+        {{tool.QueryScript(image)}}{{ImageTool.PrintFound}}
         [ -n "$found" ] || printf 'registry|%s\n' "$(connect {{PosixShell.Join(Registry(image).Host, Registry(image).Port)}})"
 
         """.ReplaceLineEndings("\n");
@@ -81,7 +81,7 @@ internal static class ImageCheck
                 kind, $"{absent}: the kubelet will pull it before etcd starts; {host}:{port} is reachable",
                 "Run Install-EtcdImage to pull the image in advance."),
             [not "no-tool" and var code, var said] => Warn(
-                kind, $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.Why(code, said)})",
+                kind, $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.DescribeFailure(code, said)})",
                 $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. Otherwise, {wayOut}."),
             _ => Warn(
                 kind, $"{absent}: the kubelet has to pull it before etcd starts",
@@ -99,7 +99,7 @@ internal static class ImageCheck
     }
 
     /// <summary>Changes a result to a warning if the host's image digest differs from the digest on most hosts.</summary>
-    public static IReadOnlyList<CheckResult?> Compared(IReadOnlyList<CheckResult?> results)
+    public static IReadOnlyList<CheckResult?> WarnOnDigestMismatch(IReadOnlyList<CheckResult?> results)
     {
         string? common = results.Select(r => r?.Value as string).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
         return [.. results.Select(r => r?.Value is string id && id != common

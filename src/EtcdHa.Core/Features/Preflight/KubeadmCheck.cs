@@ -23,7 +23,7 @@ internal sealed class KubeadmCheck : IHostCheck
         string desired = subject.Topology.KubernetesVersion;
         string other = $"{(version is "" ? "unknown version" : version)}, but the topology specifies {desired}";
         yield return version is null && isNeeded
-            ? CheckResult.Of(Kind, new EtcdHostException(EtcdError.KubeadmMissing, subject.HostName), subject.HostName)
+            ? CheckResult.Of(Kind, new EtcdHostException(EtcdError.KubeadmNotFound, subject.HostName), subject.HostName)
             : version is null ? Inform(Kind, "not installed; EtcdHa generates the manifest without kubeadm")
             : KubeletRelease.Read(version) is { } release && release == KubeletRelease.Read(desired) ? Pass(Kind, version, version)
             : (isNeeded ? Warn(Kind, other, Remedy) : Inform(Kind, other)) with { Value = version };

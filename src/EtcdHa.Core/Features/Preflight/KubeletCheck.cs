@@ -16,7 +16,7 @@ internal sealed class KubeletCheck : IHostCheck
     {
         UnitState unit = answer.State.Units[MemberSteps.KubeletUnit];
         KubeletFacts facts = answer.Of(KubeletFacts.Query);
-        EtcdHostException? error = KubeletInstaller.Unfit(unit, facts.Version) is { } id
+        EtcdHostException? error = KubeletInstaller.UnusableReason(unit, facts.Version) is { } id
             ? new EtcdHostException(id, subject.HostName)
             : KubernetesNode.Refusal(subject.HostName, subject.Member, facts.Kubeconfig);
         return error is not null
@@ -37,7 +37,7 @@ internal sealed class KubeletCheck : IHostCheck
                 EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
                 "Check journalctl -u kubelet on the host. Install-EtcdKubeletService restarts the kubelet and shows why it exits.")
                 with
-            { IsMended = true }
+            { IsFixedByInstall = true }
             : Inform(
                 EtcdHostCheckKind.Kubelet, $"not running ({state}), because it is not configured yet",
                 "Run Install-EtcdKubeletService to configure and start the kubelet.");

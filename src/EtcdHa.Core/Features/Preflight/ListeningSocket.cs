@@ -14,7 +14,7 @@ internal sealed partial record ListeningSocket(IPAddress? Address, int Port, int
         => answer.Values("ss").Select(ReadSs).Concat(answer.Values("tcp").Select(ReadProc)).OfType<ListeningSocket>();
 
     /// <summary>Returns whether this socket prevents another process from listening on the given address and port.</summary>
-    public bool Holds(IPAddress address, int port) => Port == port && (Address is null || Address.Equals(address));
+    public bool ConflictsWith(IPAddress address, int port) => Port == port && (Address is null || Address.Equals(address));
 
     /// <summary>
     /// Parses a line of <c>ss -ltnp</c> output. Returns null for the header and for lines that are not listening sockets.

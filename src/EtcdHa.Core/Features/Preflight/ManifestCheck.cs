@@ -53,6 +53,6 @@ internal sealed class ManifestCheck : IHostCheck
             : BootstrapFlags.Keep(subject.Topology, desired, text) == text ? Pass(Kind, "exists and matches the topology")
             : Warn(Kind, text is "" ? Empty : "exists but does not match the topology", Remedy)
                 with
-            { IsMended = true };
+            { IsFixedByInstall = true };
     }
 }

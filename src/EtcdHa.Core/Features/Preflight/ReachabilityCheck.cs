@@ -18,11 +18,11 @@ internal static class ReachabilityCheck
     /// <param name="endpoints">The ports to connect to. The script uses the same addresses as the members' peers.</param>
     public static string Script(IEnumerable<(EtcdMember Member, int Port)> endpoints) => PreflightFunctions.Connect + $$"""
         reach() { printf 'reach|%s:%s|%s\n' "$1" "$3" "$(connect "$2" "$3")"; }
-        {{string.Join('\n', endpoints.Select(e => $"reach {Words(e.Member)} {e.Port} &"))}}
+        {{string.Join('\n', endpoints.Select(e => $"reach {ShellArguments(e.Member)} {e.Port} &"))}}
         wait
         """.ReplaceLineEndings("\n");
 
-    private static string Words(EtcdMember member) => PosixShell.Join(member.Name, member.DnsName ?? member.Address);
+    private static string ShellArguments(EtcdMember member) => PosixShell.Join(member.Name, member.DnsName ?? member.Address);
 
     /// <summary>Evaluates the output of <see cref="Script"/>. Returns one result per endpoint.</summary>
     public static IEnumerable<CheckResult> Evaluate(RemoteAnswer answer, EtcdMember from, IEnumerable<ReachableEndpoint> endpoints)
@@ -45,7 +45,7 @@ internal static class ReachabilityCheck
         return code == "0" ? Pass(Kind, $"{to.Name} accepts connections")
             : code == "no-tool" ? Inform(Kind, "not tested: the host has no bash, python3 or nc")
             : to.IsListening is null ? Inform(Kind, $"{to.Name} did not respond, and its host could not be inspected")
-            : IsSilent(code, said)
+            : IsTimeout(code, said)
                 ? Error(
                     Kind, $"{to.Name} did not respond within {PreflightFunctions.ConnectSeconds} s: packets are being dropped", open)
             : isRefused && to.IsListening == false
@@ -57,14 +57,14 @@ internal static class ReachabilityCheck
     }
 
     /// <summary>Returns a description of why a connection failed.</summary>
-    public static string Why(string code, string said)
-        => IsSilent(code, said) ? $"no response within {PreflightFunctions.ConnectSeconds} s" : Reason(said);
+    public static string DescribeFailure(string code, string said)
+        => IsTimeout(code, said) ? $"no response within {PreflightFunctions.ConnectSeconds} s" : Reason(said);
 
     /// <summary>
     /// Returns the text after the last colon, such as the reason in "mkdir: cannot create directory 'x': Permission denied".
     /// </summary>
     public static string Reason(string said) => said[(said.LastIndexOf(": ", StringComparison.Ordinal) is >= 0 and int at ? at + 2 : 0)..];
 
-    private static bool IsSilent(string code, string said)
+    private static bool IsTimeout(string code, string said)
         => code is "124" or "143" || said.Contains("timed out", StringComparison.OrdinalIgnoreCase);
 }

@@ -30,7 +30,7 @@ internal sealed class RuntimeCheck : IHostCheck
 
         try
         {
-            KubeletSettings settings = KubeletChoice.Decide(
+            KubeletSettings settings = KubeletSettingsResolver.Decide(
                 subject.HostName, subject.Kubelet, facts.Version, subject.Topology.KubernetesVersion, facts.Runtimes);
             ObservedRuntime? runtime = facts.Runtimes.FirstOrDefault(r => r.Runtime == settings.Runtime);
             return OfSettings(settings, runtime, answer.Values("kubelet-driver").LastOrDefault());
@@ -40,7 +40,7 @@ internal sealed class RuntimeCheck : IHostCheck
             EtcdHostCheckKind kind = e.Id switch
             {
                 EtcdError.CgroupDriverMismatch => EtcdHostCheckKind.CgroupDriver,
-                EtcdError.KubeletSettingWithoutFile or EtcdError.KubeletFlagRemoved or EtcdError.KubeletFieldUnknown
+                EtcdError.KubeletSettingUnsupported or EtcdError.KubeletFlagRemoved or EtcdError.KubeletFieldUnsupported
                     => EtcdHostCheckKind.Kubelet,
                 _ => EtcdHostCheckKind.ContainerRuntime,
             };

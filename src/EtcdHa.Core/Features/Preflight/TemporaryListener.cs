@@ -9,12 +9,12 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>
 /// Listens on a member's unused client and peer ports, so that the other hosts can test real connections. The listener is
 /// systemd-socket-activate, which is on every systemd host. It accepts a connection, runs <c>true</c> and disconnects. It exits when it is
-/// stopped, or after <see cref="LongestLife"/> at the latest.
+/// stopped, or after <see cref="MaxLifetime"/> at the latest.
 /// </summary>
 internal static class TemporaryListener
 {
     /// <summary>The time after which the listener exits by itself, in case the workstation or the connection is lost.</summary>
-    public static readonly TimeSpan LongestLife = TimeSpan.FromSeconds(45);
+    public static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(45);
 
     /// <summary>
     /// Returns a script that starts the listener and prints its ports. If the host has an etcd manifest, the ports are left free for etcd.
@@ -39,7 +39,7 @@ internal static class TemporaryListener
         done
         [ -n "$ports" ] || exit 0
         echo 'listener-started|'
-        setsid timeout {{(int)LongestLife.TotalSeconds}} "$program" --accept $options /bin/true {{marker}} </dev/null >/dev/null 2>&1 3<&- &
+        setsid timeout {{(int)MaxLifetime.TotalSeconds}} "$program" --accept $options /bin/true {{marker}} </dev/null >/dev/null 2>&1 3<&- &
         tries=0
         while [ "$tries" -lt 100 ] && kill -0 $! 2>/dev/null && ! is_taken "${ports##* }"; do tries=$((tries + 1)); sleep 0.02; look; done
         for port in $ports; do if is_taken "$port"; then printf 'listener|%s\n' "$port"; fi; done

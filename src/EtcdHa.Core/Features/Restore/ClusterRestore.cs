@@ -29,7 +29,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private RestoreRevisions? _revisions;
     private EtcdQuorum? _verified;
 
-    /// <exception cref="EtcdClusterException"><c>ClusterNameWrong</c>, <c>SnapshotNotFit</c>, <c>HostMayServe</c>,
+    /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c>,
     /// <c>RestoreWithoutQuorum</c>.</exception>
     public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
@@ -53,31 +53,31 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
     }
 
-    /// <exception cref="EtcdClusterException"><c>EtcdStillServes</c>, <c>EtcdMayServe</c>: the cluster has a quorum, or could regain one.
-    /// <c>SurvivorWithoutData</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>: the cluster has a quorum, or could regain one.
+    /// <c>SurvivorDataMissing</c>.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdQuorum now = (await quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
         if (now.HasQuorum == true)
         {
-            throw new EtcdClusterException(EtcdError.EtcdStillServes, context.Topology) { Subject = now };
+            throw new EtcdClusterException(EtcdError.ClusterHasQuorum, context.Topology) { Subject = now };
         }
 
         // Stopped members that still have their data would form a quorum if they were started.
-        EtcdMember[] able = DataGroup.Largest(state.Open.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Data);
+        EtcdMember[] able = DataGroup.Largest(state.Pending.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Data);
         if (able.Length > context.Topology.Members.Count / 2)
         {
-            throw new EtcdClusterException(EtcdError.EtcdMayServe, string.Join(", ", able.AsEnumerable())) { Subject = now };
+            throw new EtcdClusterException(EtcdError.QuorumRecoverable, string.Join(", ", able.AsEnumerable())) { Subject = now };
         }
 
         if (state.Source.Survivor is { } survivor && state.MarkOf(survivor)?.HasFile != true
             && state.Hosts.GetValueOrDefault(survivor.Name)?.Data.Metadata is null)
         {
-            throw new EtcdClusterException(EtcdError.SurvivorWithoutData, survivor.Name) { Subject = survivor };
+            throw new EtcdClusterException(EtcdError.SurvivorDataMissing, survivor.Name) { Subject = survivor };
         }
     }
 
-    public Phase Preflight(RestoreState state) => InstallPhase.Preflight(context, Install(state.Desired, state.Open), anyData: true);
+    public Phase Preflight(RestoreState state) => InstallPhase.Preflight(context, Install(state.Desired, state.Pending), anyData: true);
 
     public Task RequireInstallableAsync(RestoreState state, CancellationToken cancellationToken)
         => InstallPhase.RequireSameCaAsync(context, Install(state.Desired, state.Members), cancellationToken);
@@ -88,15 +88,15 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
-        await ForEachAsync(state, state.Open, async (session, target, restorer, token) =>
+        await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
             await restorer.MarkAsync(IdOf(state.Source, state.Desired), revisions, token);
             RestoreTool tool = await RestoreTool.FindAsync(session, target, context.Log, token);
-            _tools[target.Member.Name] = tool.CanRaiseRevision || request.MayKeepRevision
+            _tools[target.Member.Name] = tool.CanBumpRevision || request.MayKeepRevision
                 ? tool
-                : throw new EtcdHostException(EtcdError.RestoreKeepsRevision, target.HostName, tool.Program) { Subject = target.Member };
+                : throw new EtcdHostException(EtcdError.RevisionBumpUnsupported, target.HostName, tool.Program) { Subject = target.Member };
         }, cancellationToken);
-        if (_tools.Values.Any(tool => !tool.CanRaiseRevision))
+        if (_tools.Values.Any(tool => !tool.CanBumpRevision))
         {
             context.Events.Warning("The revision is not bumped. Clients of the old cluster may mistake new data for their cached data.");
         }
@@ -109,7 +109,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         EtcdMember survivor = state.Source.Survivor!;
         await RequireStoppableAsync(state, cancellationToken);
-        await StopAsync(state, state.Open.Where(m => m != survivor), cancellationToken);
+        await StopAsync(state, state.Pending.Where(m => m != survivor), cancellationToken);
         await ForEachAsync(state, [survivor], async (session, target, restorer, token) =>
         {
             await StopAsync(session, target, token);
@@ -132,11 +132,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await using FileStream? fetched = state.Source.File is null ? here.File : null;
         EtcdSnapshot content = here.Content!;
         RemoteFile file = RemoteFile.Of(here.File!, content.Sha256);
-        await ForEachAsync(state, state.Open, async (session, target, restorer, token) =>
+        await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
             context.Events.Progress(target.Member, "Building the new data directory");
-            await restorer.KeepOnlyOfAsync(file, token);
-            RestoreMark? mark = await session.QueryAsync(RestoreMark.Query(state.Desired), token);
+            await restorer.DeleteStaleFilesAsync(file, token);
+            RestoreRecord? mark = await session.QueryAsync(RestoreRecord.Query(state.Desired), token);
             if (mark is { IsReady: true })
             {
                 return;
@@ -148,18 +148,18 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             }
 
             RestoreTool tool = _tools[target.Member.Name];
-            long raiseBy = tool.CanRaiseRevision ? revisions.RaiseOf(content.Revision ?? 0) : 0;
-            await restorer.MakeAsync(tool, raiseBy, hasChecksum: content.Findings.Count == 0, token);
+            long raiseBy = tool.CanBumpRevision ? revisions.BumpFor(content.Revision ?? 0) : 0;
+            await restorer.BuildAsync(tool, raiseBy, hasChecksum: content.Findings.Count == 0, token);
         }, cancellationToken);
     }
 
     public async Task SwapDataAsync(RestoreState state, CancellationToken cancellationToken)
     {
         await RequireStoppableAsync(state, cancellationToken);
-        await ForEachAsync(state, state.Open, async (session, target, restorer, token) =>
+        await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
             await StopAsync(session, target, token);
-            await restorer.PutAsync(token);
+            await restorer.SwapAsync(token);
         }, cancellationToken);
     }
 
@@ -204,8 +204,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             : await HostDatabase.PositionAsync(
                 context.Hosts, state.Members.MaxBy(m => state.MarkOf(m) is not null)!, SnapshotPathOf(state), cancellationToken);
         await context.OnHostsAsync(
-            state.Members, (_, session, token) => RestoreMark.RemoveFolderAsync(session, restored, token), cancellationToken);
-        long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).Newest;
+            state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
+        long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).LatestRevision;
 
         // Take the backup after reading the revision, because the backup writes a record to etcd.
         if (restored.BackupSchedule is not null)
@@ -213,9 +213,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
         }
 
-        bool hadStarted = state.Open.Length == 0 && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true });
+        bool hadStarted = state.Pending.Length == 0 && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true });
         long written = hadStarted && position?.Revision is { } old
-            ? revision - old - (revision >= revisions.First ? revisions.RaiseOf(old) : 0)
+            ? revision - old - (revision >= revisions.First ? revisions.BumpFor(old) : 0)
             : 0;
         if (written > 0)
         {
@@ -243,16 +243,16 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     public ValueTask DisposeAsync() => _snapshot?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>Verifies that etcd's member list contains exactly the planned members, all as voters.</summary>
-    /// <exception cref="EtcdClusterException"><c>RestoredMembersDiffer</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>RestoreMemberListMismatch</c>.</exception>
     internal static void RequirePlanned(EtcdQuorum found)
     {
         EtcdTopology desired = found.Topology;
         string planned = List(desired.Members.Select(m => $"{EtcdIds.Hex(EtcdIds.MemberId(desired, m))}={m.PeerUrl(desired)}"));
         string listed = List(found.Members.Select(m => $"{m.Id}={string.Join(',', m.PeerUrls)}{(m.IsLearner ? " (learner)" : "")}"));
-        if (!found.IsListKnown || listed != planned)
+        if (!found.IsMemberListKnown || listed != planned)
         {
             throw new EtcdClusterException(
-                EtcdError.RestoredMembersDiffer, desired, found.IsListKnown ? listed : "?", planned)
+                EtcdError.RestoreMemberListMismatch, desired, found.IsMemberListKnown ? listed : "?", planned)
             { Subject = found };
         }
 
@@ -273,9 +273,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // Returns null if there is no interrupted restore of the same source that can be resumed.
     private static RestoreState? Resumed(RestoreState state)
     {
-        RestoreMark[] marks =
+        RestoreRecord[] marks =
         [
-            .. state.Hosts.Values.Select(host => host.Mark).OfType<RestoreMark>()
+            .. state.Hosts.Values.Select(host => host.Mark).OfType<RestoreRecord>()
                 .Where(mark => mark.Source == IdOf(state.Source, Bootstrapped(state.Desired, mark.Token))),
         ];
         if (marks.Length == 0)
@@ -287,17 +287,17 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         // cluster ID.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
-        return hasRun && resumed.Open.Length > 0 ? null : resumed;
+        return hasRun && resumed.Pending.Length > 0 ? null : resumed;
     }
 
-    private static string SnapshotPathOf(RestoreState state) => UnixPath.Join(RestoreMark.Folder(state.Desired), "snapshot.db");
+    private static string SnapshotPathOf(RestoreState state) => UnixPath.Join(RestoreRecord.Folder(state.Desired), "snapshot.db");
 
     private RestoreSource OpenSource(CancellationToken cancellationToken)
     {
         EtcdTopology topology = context.Topology;
         if (request.ClusterName != topology.ToString())
         {
-            throw new EtcdClusterException(EtcdError.ClusterNameWrong, request.ClusterName, topology) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.ClusterNameMismatch, request.ClusterName, topology) { Subject = topology };
         }
 
         // Require the existing CA. The API servers trust it, and a new CA would lock them out.
@@ -326,7 +326,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
                 context.Events.Progress(member, "Inspecting");
                 HostSession session = await context.Hosts.OpenAsync(member, token);
                 HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
-                HostQuery<RestoreMark?> mark = RestoreMark.Query(topology);
+                HostQuery<RestoreRecord?> mark = RestoreRecord.Query(topology);
                 HostQuery<MemberState> state = MemberState.Query(topology, member, KubeletOptions.Of(topology, member));
                 HostAnswer answer = await session.QueryAsync([data, mark, state], token);
                 found[member.Name] = new(answer.Of(data), answer.Of(mark), answer.Of(state));
@@ -335,7 +335,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         string[] unnamed = [.. silent.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];
         string why = string.Join("; ", unnamed.Select(name => silent[name].TrimEnd('.')));
         return unnamed.Length == 0 ? found
-            : throw new EtcdClusterException(EtcdError.HostMayServe, string.Join(", ", unnamed), why) { Subject = topology };
+            : throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why) { Subject = topology };
     }
 
     // Observes again just before members are stopped, because the quorum may have come back during the upload.
@@ -343,7 +343,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         RestoreState now = state with { Hosts = await ObserveHostsAsync(state.Desired, cancellationToken) };
         await RequireQuorumLostAsync(now, cancellationToken);
-        EtcdMember[] running = [.. state.Open.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).MayRun)];
+        EtcdMember[] running = [.. state.Pending.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).MayRun)];
         if (running.Length > 0)
         {
             await quorumGuard.WaitUntilSafeToStopAsync(running, cancellationToken);
@@ -359,7 +359,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // The result is cached. The first call must happen before the data is swapped, unless an interrupted run has recorded the revisions.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreMark>().FirstOrDefault()?.Revisions
+        return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions
             ?? RestoreRevisions.After(await NewestKnownAsync(), context.Clock.GetUtcNow());
 
         async Task<long> NewestKnownAsync()
@@ -386,7 +386,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         long quota = armed.DbSizeQuota ?? EtcdQuota.Of(desired, armed.Member!);
         if (armed.DbSize >= quota)
         {
-            throw new EtcdClusterException(EtcdError.RestoredWithoutSpace, desired, alarms, armed.DbSize, quota) { Subject = desired };
+            throw new EtcdClusterException(EtcdError.RestoreQuotaExceeded, desired, alarms, armed.DbSize, quota) { Subject = desired };
         }
 
         context.Events.Warning($"The snapshot contains the alarm {alarms}. Disarming it, because the database is below its quota.");

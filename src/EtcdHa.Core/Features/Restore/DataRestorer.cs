@@ -20,7 +20,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
 
     private EtcdTopology Topology => target.Topology;
 
-    private string Begin => $"folder={PosixShell.Quote(RestoreMark.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
+    private string Begin => $"folder={PosixShell.Quote(RestoreRecord.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
 
     /// <summary>
     /// Records the restore in the working directory on the host. Files from a different restore are deleted. An existing directory that
@@ -55,7 +55,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     /// Deletes working files that came from a different snapshot. The source member's data may have changed since a restore was
     /// interrupted.
     /// </summary>
-    public Task KeepOnlyOfAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
+    public Task DeleteStaleFilesAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
         "check for an earlier copy of the snapshot",
         $$"""
         if [ "$(cat -- "$folder/sum" 2>/dev/null)" != {{file.Sha256}} ]; then
@@ -69,7 +69,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
 
     public async Task UploadAsync(RemoteFile file, CancellationToken cancellationToken)
     {
-        string part = PosixShell.Quote(UnixPath.Join(RestoreMark.Folder(Topology), "snapshot.part"));
+        string part = PosixShell.Quote(UnixPath.Join(RestoreRecord.Folder(Topology), "snapshot.part"));
         await file.UploadAsync(session, part, progress: null, cancellationToken);
         await ChangeAsync(
             "check the snapshot",
@@ -86,7 +86,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     /// <param name="raiseBy">The amount by which to bump the revision, so that watching clients never see it decrease. 0 does not bump
     /// it.</param>
     /// <param name="hasChecksum">False if the file has no trailing checksum, as with a member's own database.</param>
-    public Task MakeAsync(RestoreTool tool, long raiseBy, bool hasChecksum, CancellationToken cancellationToken)
+    public Task BuildAsync(RestoreTool tool, long raiseBy, bool hasChecksum, CancellationToken cancellationToken)
     {
         string[] words =
         [
@@ -111,15 +111,15 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
 
     /// <summary>Moves the old data aside and the new data into its place. etcd must be stopped.</summary>
     /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: etcd is still running, and nothing was moved.</exception>
-    public async Task PutAsync(CancellationToken cancellationToken)
+    public async Task SwapAsync(CancellationToken cancellationToken)
     {
         string log = MemberSteps.WalDirectory(Topology, target.Member);
         RemoteOutput answer = await session.ChangeAsync(
             "move the restored data into place",
-            AsideScript.Functions + Script($$"""
+            MoveAsideScript.Functions + Script($$"""
                 log={{PosixShell.Quote(log)}}
                 data_aside "$data" "$log"
-                {{AsideScript.MakeRoom}}
+                {{MoveAsideScript.ArchiveStoppedManifest}}
                 case $log in
                     "$data"/member/*) ;;
                     *)  if [ -e "$folder/data/member/wal" ]; then
@@ -135,7 +135,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
 
                 """),
             ShortTime, cancellationToken);
-        _ = answer.ExitCode == AsideScript.InUse
+        _ = answer.ExitCode == MoveAsideScript.InUse
             ? throw new EtcdHostException(
                 EtcdError.DataDirectoryInUse, session.HostName, Topology.DataDirectory)
             { Subject = target.Member }

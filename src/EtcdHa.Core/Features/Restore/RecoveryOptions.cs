@@ -19,40 +19,40 @@ internal sealed class RecoveryOptions(ClusterContext context)
         IReadOnlyList<EtcdSnapshot> snapshots, CancellationToken cancellationToken)
     {
         EtcdQuorum now = (await context.ObserveAsync([], cancellationToken)).Quorum;
-        Site[] targets = await Task.WhenAll(context.Topology.Members.Select(m => ObserveHostAsync(m, now, cancellationToken)));
+        MemberData[] targets = await Task.WhenAll(context.Topology.Members.Select(m => ObserveHostAsync(m, now, cancellationToken)));
         if (now.HasQuorum == true)
         {
-            return Numbered([.. targets.Where(s => s.Service != EtcdMemberService.Serving).SelectMany(WithQuorum)]);
+            return Numbered([.. targets.Where(s => s.Service != EtcdServingState.Serving).SelectMany(WithQuorum)]);
         }
 
         // A host that cannot be inspected may still have all its data, so it counts toward a possible quorum.
-        Site[] able = [.. targets.Where(s => s.Data is null), .. DataGroup.Largest(targets, s => s.Data)];
+        MemberData[] able = [.. targets.Where(s => s.Data is null), .. DataGroup.Largest(targets, s => s.Data)];
         bool mayServe = able.Length > context.Topology.Members.Count / 2;
-        ILookup<EtcdRecoveryWay, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Way);
+        ILookup<EtcdRecoveryMethod, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Method);
         IEnumerable<EtcdRecoveryOption> survivors = targets.Where(s => s.Data is { Metadata: not null }).Select(FromMember);
         return Numbered(
         [
             .. mayServe ? [Start(able)] : Array.Empty<EtcdRecoveryOption>(),
-            .. NewestFirst([.. survivors, .. files[EtcdRecoveryWay.RestoreFromSnapshot]]),
-            .. targets.Where(s => s.Data is not { Metadata: not null } && !(mayServe && s.Data is null)).Select(Nothing),
-            .. files[EtcdRecoveryWay.None],
+            .. NewestFirst([.. survivors, .. files[EtcdRecoveryMethod.RestoreFromSnapshot]]),
+            .. targets.Where(s => s.Data is not { Metadata: not null } && !(mayServe && s.Data is null)).Select(Unusable),
+            .. files[EtcdRecoveryMethod.None],
         ]);
     }
 
     private static EtcdRecoveryOption[] Numbered(EtcdRecoveryOption[] options)
-        => [.. options.Select((option, index) => option.Way == EtcdRecoveryWay.None ? option : option with { Number = index + 1 })];
+        => [.. options.Select((option, index) => option.Method == EtcdRecoveryMethod.None ? option : option with { Number = index + 1 })];
 
-    private EtcdRecoveryOption[] WithQuorum(Site target)
+    private EtcdRecoveryOption[] WithQuorum(MemberData target)
         => target.IsUnreachable ? [Start([target]), Replace(target)] : [target.CanStart ? Start([target]) : Repair(target)];
 
     // Sort by the position in the data, never by file time. The revision comes first, because each restore resets the Raft term and index.
     private static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all)
     {
         long? newest = all.Max(o => o.Revision);
-        return all.OrderByDescending(o => (o.Revision, o.Index)).Select(o => o with { Loses = o.Loses + Between(o.Revision, newest) });
+        return all.OrderByDescending(o => (o.Revision, o.Index)).Select(o => o with { DataLoss = o.DataLoss + RevisionRange(o.Revision, newest) });
     }
 
-    private async Task<Site> ObserveHostAsync(EtcdMember member, EtcdQuorum now, CancellationToken cancellationToken)
+    private async Task<MemberData> ObserveHostAsync(EtcdMember member, EtcdQuorum now, CancellationToken cancellationToken)
     {
         HostQuery<DataDirectoryState> data = DataDirectoryState.Query(context.Topology, member);
         HostQuery<long?> size = DataDirectoryState.SizeQuery(context.Topology);
@@ -63,57 +63,57 @@ internal sealed class RecoveryOptions(ClusterContext context)
         if (seen is not null
             && NextStartRule.DataUnavailable(context.Hosts.NameOf(member), context.Topology, member, seen.Etcd) is { } obstacle)
         {
-            return new(member, found?.Service ?? EtcdMemberService.NotServing, "", null, null) { Obstacle = obstacle };
+            return new(member, found?.ServingState ?? EtcdServingState.NotServing, "", null, null) { Obstacle = obstacle };
         }
 
-        return new(member, found?.Service ?? EtcdMemberService.NotServing, found?.Reason ?? "", seen?.Data, seen?.Size)
+        return new(member, found?.ServingState ?? EtcdServingState.NotServing, found?.Reason ?? "", seen?.Data, seen?.Size)
         {
-            Position = seen?.Size is null || found?.Service == EtcdMemberService.Serving
+            Position = seen?.Size is null || found?.ServingState == EtcdServingState.Serving
                 ? null : await HostDatabase.PositionAsync(context.Hosts, member, HostDatabase.PathOf(context.Topology), cancellationToken),
         };
     }
 
-    private EtcdRecoveryOption Start(IReadOnlyList<Site> targets) => new()
+    private EtcdRecoveryOption Start(IReadOnlyList<MemberData> targets) => new()
     {
         Topology = context.Topology,
-        Way = EtcdRecoveryWay.Start,
+        Method = EtcdRecoveryMethod.Start,
         Description = targets.Where(s => s.IsUnreachable).Select(s => s.Member.Name).ToArray() is { Length: > 0 } unreachable
             ? $"Start the {(unreachable.Length == 1 ? "host" : "hosts")} of {string.Join(", ", unreachable)}, or fix the network."
             : $"Start etcd on {string.Join(", ", targets.Select(s => s.Member.Name))} with the existing data.",
         Source = string.Join(", ", targets.Select(s => s.Member.Name)),
-        Has = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.Has(context.Topology)}")),
+        AvailableData = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.Has(context.Topology)}")),
         Command = targets.Any(s => s.Data is null) ? "" : "$topology | Install-EtcdCluster",
     };
 
-    private EtcdRecoveryOption Repair(Site target) => Of(target, EtcdRecoveryWay.Repair) with
+    private EtcdRecoveryOption Repair(MemberData target) => Of(target, EtcdRecoveryMethod.Repair) with
     {
         Description = $"Remove {target.Member.Name} from the cluster and add it again. It copies the data from the other members.",
         Command = $"$topology | Repair-EtcdMember -Member {target.Member.Name}",
     };
 
-    private EtcdRecoveryOption Replace(Site target) => Of(target, EtcdRecoveryWay.Repair) with
+    private EtcdRecoveryOption Replace(MemberData target) => Of(target, EtcdRecoveryMethod.Repair) with
     {
         Description = $"If the host of {target.Member.Name} is gone permanently, replace it with a new host.",
         Command = $"$topology | Repair-EtcdMember -Member {target.Member.Name} -Address <new host>",
     };
 
-    private EtcdRecoveryOption FromMember(Site target) => Of(target, EtcdRecoveryWay.RestoreFromMember) with
+    private EtcdRecoveryOption FromMember(MemberData target) => Of(target, EtcdRecoveryMethod.RestoreFromMember) with
     {
         Description = $"Restore the cluster from the data of {target.Member.Name}.",
-        Loses = target.Position is null ? "possibly all data: the database cannot be read" : "writes that had not reached this member",
+        DataLoss = target.Position is null ? "possibly all data: the database cannot be read" : "writes that had not reached this member",
         Command = $"$topology | Restore-EtcdCluster -FromMember {target.Member.Name} -ClusterName '{context.Topology}'",
     };
 
     private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => RestoreSource.WhyForeign(snapshot, context.Topology) is { } why
-        ? new() { Topology = context.Topology, Way = EtcdRecoveryWay.None, Source = snapshot.Path, Has = why }
+        ? new() { Topology = context.Topology, Method = EtcdRecoveryMethod.None, Source = snapshot.Path, AvailableData = why }
         : new()
         {
             Topology = context.Topology,
-            Way = EtcdRecoveryWay.RestoreFromSnapshot,
+            Method = EtcdRecoveryMethod.RestoreFromSnapshot,
             Description = $"Restore the cluster from the snapshot {Path.GetFileName(snapshot.Path)}.",
             Source = snapshot.Path,
-            Has = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
-            Loses = "writes made since the snapshot",
+            AvailableData = string.Create(CultureInfo.InvariantCulture, $"{snapshot.Integrity}, keys: {snapshot.Keys}"),
+            DataLoss = "writes made since the snapshot",
             Revision = DataPosition.Of(snapshot).Revision,
             Index = snapshot.ConsistentIndex,
             Term = snapshot.Term,
@@ -123,14 +123,14 @@ internal sealed class RecoveryOptions(ClusterContext context)
                 + (snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? "" : " -SkipHashCheck"),
         };
 
-    private EtcdRecoveryOption Nothing(Site target) => Of(target, EtcdRecoveryWay.None);
+    private EtcdRecoveryOption Unusable(MemberData target) => Of(target, EtcdRecoveryMethod.None);
 
-    private EtcdRecoveryOption Of(Site target, EtcdRecoveryWay way) => new()
+    private EtcdRecoveryOption Of(MemberData target, EtcdRecoveryMethod path) => new()
     {
         Topology = context.Topology,
-        Way = way,
+        Method = path,
         Source = target.Member.Name,
-        Has = target.Has(context.Topology),
+        AvailableData = target.Has(context.Topology),
         Revision = target.Position?.Revision,
         Index = target.Position?.Index,
         Term = target.Position?.Term,
@@ -138,13 +138,13 @@ internal sealed class RecoveryOptions(ClusterContext context)
         Size = target.Size,
     };
 
-    private static string Between(long? revision, long? newest)
+    private static string RevisionRange(long? revision, long? newest)
         => revision is null ? "" : $" (after revision {revision}" + (newest > revision ? $", up to at least {newest})" : ")");
 
     private sealed record Seen(DataDirectoryState Data, long? Size, HostEtcd Etcd);
 
     // Data is null if the host does not answer, or if the data is not where the topology expects it.
-    private sealed record Site(EtcdMember Member, EtcdMemberService Service, string Reason, DataDirectoryState? Data, long? Size)
+    private sealed record MemberData(EtcdMember Member, EtcdServingState Service, string Reason, DataDirectoryState? Data, long? Size)
     {
         public DataPosition? Position { get; init; }
 
@@ -154,7 +154,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
         /// <summary>
         /// Whether starting the member may be enough: its host could not be inspected, or it has data but is not running.
         /// </summary>
-        public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdMemberService.NotServing);
+        public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdServingState.NotServing);
 
         public bool IsUnreachable => Data is null && Obstacle is null;
 

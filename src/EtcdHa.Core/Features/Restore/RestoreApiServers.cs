@@ -37,7 +37,7 @@ internal sealed class RestoreApiServers(
             string why = string.Join(" ", _failures.Select(f => f.Error.Message));
             return _failures.Count == 0 ? null
                 : new EtcdClusterException(
-                    _failures[0].Error, EtcdError.RestoredWithoutApiServers, topology, left, why)
+                    _failures[0].Error, EtcdError.RestoreApiServerRestartFailed, topology, left, why)
                 { Subject = topology };
         }
     }
@@ -84,7 +84,7 @@ internal sealed class RestoreApiServers(
         // A restore drill on other hosts may use a copy of the production topology, with its control plane hosts.
         if (host.Found.Manifest is { } manifest
             && !ControlPlaneInspector.UsesMembers(
-                (await ControlPlaneInspector.OfApiServerAsync(host.Session, topology, cancellationToken)).Rows))
+                (await ControlPlaneInspector.InspectApiServerAsync(host.Session, topology, cancellationToken)).Rows))
         {
             events.Warning($"The API server on {host.HostName} will not be restarted, because it uses no member of {topology}: "
                 + $"{string.Join(", ", manifest.Servers)}. To point it at the restored cluster, run Update-EtcdExternalConfig -AllowOtherCluster.");

@@ -27,7 +27,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
 
     protected override ProcedurePlan Plan(RestoreState state)
     {
-        (EtcdTopology desired, EtcdMember[] open, string folder) = (state.Desired, state.Open, RestoreMark.Folder(state.Desired));
+        (EtcdTopology desired, EtcdMember[] open, string folder) = (state.Desired, state.Pending, RestoreRecord.Folder(state.Desired));
         EtcdMember[] empty = [.. open.Where(member => state.Hosts[member.Name].Data.Metadata is null)];
         bool stopsSurvivor = open.Contains(state.Source.Survivor);
         return new(Summary(state),
@@ -110,7 +110,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         return state;
     }
 
-    private static string Summary(RestoreState state) => state.Open.Length == 0
+    private static string Summary(RestoreState state) => state.Pending.Length == 0
         ? $"Finish the interrupted restore from {state.Source}: start the members and clean up. No data is replaced"
         : $"Restore the cluster on {string.Join(", ", state.Members.AsEnumerable())} from {state.Source}. "
             + "The old data is renamed, not deleted"

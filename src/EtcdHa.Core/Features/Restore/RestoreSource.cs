@@ -17,7 +17,7 @@ internal sealed record RestoreSource(string Id)
     public EtcdMember? Survivor { get; init; }
 
     /// <param name="file">The snapshot file. It is left open.</param>
-    /// <exception cref="EtcdClusterException"><c>SnapshotNotFit</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>SnapshotRejected</c>.</exception>
     public static RestoreSource Of(FileStream file, EtcdTopology topology, RestoreRequest request, CancellationToken cancellationToken)
     {
         EtcdSnapshot found = SnapshotReader.Read(file, file.Name, cancellationToken);
@@ -26,7 +26,7 @@ internal sealed record RestoreSource(string Id)
         string? why = !isIntact ? string.Join("; ", found.Findings) : request.MayBeForeign ? null : WhyForeign(found, topology);
         return why is null
             ? new(found.Sha256) { File = file, Content = found }
-            : throw new EtcdClusterException(EtcdError.SnapshotNotFit, file.Name, why) { Subject = found };
+            : throw new EtcdClusterException(EtcdError.SnapshotRejected, file.Name, why) { Subject = found };
     }
 
     /// <summary>
@@ -42,27 +42,27 @@ internal sealed record RestoreSource(string Id)
 
     /// <summary>Downloads the surviving member's database to the workstation, and checks it like a snapshot.</summary>
     /// <param name="folder">The folder for the temporary copy, which uses disk space until the caller closes <see cref="File"/>.</param>
-    /// <exception cref="EtcdHaException"><c>SurvivorDamaged</c>, <c>EtcdSnapshotDamaged</c>, <c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <exception cref="EtcdHaException"><c>SurvivorDataCorrupt</c>, <c>SnapshotCorrupt</c>, <c>SnapshotUnwritable</c>.</exception>
     public async Task<RestoreSource> FetchAsync(RemoteFile database, string folder, CancellationToken cancellationToken)
     {
         string path = Path.Combine(folder, $"survivor.{Guid.NewGuid():N}.db");
         FileStream? copy = null;
         try
         {
-            copy = CreateNameless(path);
+            copy = CreateUnlinked(path);
             await database.DownloadAsync(copy, _ => { }, cancellationToken);
             EtcdSnapshot found = SnapshotReader.Read(copy, path, cancellationToken);
             RestoreSource fetched = found.Sha256 != database.Sha256
-                    ? throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, Id, "its checksum does not match the file on the host")
+                    ? throw new EtcdClusterException(EtcdError.SnapshotCorrupt, Id, "its checksum does not match the file on the host")
                 : found.Integrity == EtcdSnapshotIntegrity.Invalid
-                    ? throw new EtcdClusterException(EtcdError.SurvivorDamaged, Id, found.Findings[^1]) { Subject = Survivor }
+                    ? throw new EtcdClusterException(EtcdError.SurvivorDataCorrupt, Id, found.Findings[^1]) { Subject = Survivor }
                 : this with { File = copy, Content = found };
             copy = null;
             return fetched;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, EtcdError.EtcdSnapshotUnwritable, path, e.Message) { Subject = path };
+            throw new EtcdStagingException(e, EtcdError.SnapshotUnwritable, path, e.Message) { Subject = path };
         }
         finally
         {
@@ -74,7 +74,7 @@ internal sealed record RestoreSource(string Id)
     public override string ToString() => Survivor is null ? File!.Name : $"the data of {Survivor}";
 
     // The file contains the cluster's secrets. It is deleted while still open, so that nothing remains even if this process is killed.
-    private static FileStream CreateNameless(string path)
+    private static FileStream CreateUnlinked(string path)
     {
         FileStreamOptions options = new()
         {

@@ -4,7 +4,7 @@ using EtcdHa.Core.Host.DataDirectory;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>The state of a member's host: the old cluster's data and files, and the record of an interrupted restore.</summary>
-internal sealed record RestoreHost(DataDirectoryState Data, RestoreMark? Mark, MemberState State)
+internal sealed record RestoreHost(DataDirectoryState Data, RestoreRecord? Mark, MemberState State)
 {
     public bool MayRun => State.IsRunning || (State.Kubelet.IsRunning && State.Found.Contains(State.Paths.Manifest));
 }
@@ -26,7 +26,7 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
     /// The members that still need the new data. While the surviving member still has its old data, all members do, because that data may
     /// have changed since the others were restored from it.
     /// </summary>
-    public EtcdMember[] Open => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
+    public EtcdMember[] Pending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
         ? Members
         : [.. Members.Where(m => !IsRestored(m))];
 
@@ -36,6 +36,6 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
         => DataOwnership.Of(Desired, member, Hosts[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
 
     /// <summary>Returns the record of this restore on a member's host, or null if there is none.</summary>
-    public RestoreMark? MarkOf(EtcdMember member)
+    public RestoreRecord? MarkOf(EtcdMember member)
         => Hosts.GetValueOrDefault(member.Name)?.Mark is { } mark && mark.Token == Desired.InitialClusterToken ? mark : null;
 }

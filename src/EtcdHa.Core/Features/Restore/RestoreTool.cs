@@ -13,20 +13,20 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="Functions">Shell code that defines <c>run</c>, which runs a program from the image with <c>$folder</c> mounted as
 /// <c>/restore</c>.</param>
 /// <param name="Program">The program name: etcdutl if the image has it (etcd 3.5 and later), otherwise etcdctl.</param>
-/// <param name="CanRaiseRevision">Whether the tool supports --bump-revision. False for etcd before 3.4.27 and 3.5.10.</param>
-internal sealed record RestoreTool(string Functions, string Program, bool CanRaiseRevision)
+/// <param name="CanBumpRevision">Whether the tool supports --bump-revision. False for etcd before 3.4.27 and 3.5.10.</param>
+internal sealed record RestoreTool(string Functions, string Program, bool CanBumpRevision)
 {
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Pulls the image if it is missing, and finds the restore tool in it. Does not change the member.</summary>
-    /// <exception cref="EtcdHostException"><c>RestoreToolMissing</c>, and those of <see cref="ImagePuller.PullAsync"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>RestoreToolUnavailable</c>, and those of <see cref="ImagePuller.PullAsync"/>.</exception>
     public static async Task<RestoreTool> FindAsync(
         HostSession session, MemberTarget target, OperationLog log, CancellationToken cancellationToken)
     {
         await ImagePuller.PullAsync(session, target, PullTime, log, cancellationToken);
         KubeletFacts facts = await session.QueryAsync(KubeletFacts.Query, cancellationToken);
-        if (ImagePuller.RunnerOf(facts, EtcdImage.For(target.Topology), RestoreMark.Folder(target.Topology)) is not { } functions)
+        if (ImagePuller.RunnerOf(facts, EtcdImage.For(target.Topology), RestoreRecord.Folder(target.Topology)) is not { } functions)
         {
             throw Missing($"the host has none of these tools: {string.Join(", ", ImageTool.Names.Where(name => name != "crictl"))}");
         }
@@ -48,6 +48,6 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanRai
             : throw Missing(RemoteText.LastLines(answer.ErrorOutput.Span));
 
         EtcdHostException Missing(string why)
-            => new(EtcdError.RestoreToolMissing, session.HostName, EtcdImage.For(target.Topology), why) { Subject = target.Member };
+            => new(EtcdError.RestoreToolUnavailable, session.HostName, EtcdImage.For(target.Topology), why) { Subject = target.Member };
     }
 }

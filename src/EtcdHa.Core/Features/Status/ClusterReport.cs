@@ -29,7 +29,7 @@ internal sealed record ReportSummary
     public required bool? Healthy { get; init; }
     public required int HealthyMembers { get; init; }
     public required int HostsSeen { get; init; }
-    public required int FilesRight { get; init; }
+    public required int FilesValid { get; init; }
     public required int? Changes { get; init; }
     public required int? Restarts { get; init; }
     public required int? PendingChanges { get; init; }

@@ -16,16 +16,16 @@ internal sealed class ClusterReporter(ClusterContext context)
     /// <summary>The backups on the workstation. Backups of other clusters are ignored.</summary>
     public IReadOnlyList<EtcdBackup> Backups { get; init; } = [];
 
-    /// <param name="askHealth">Queries the endpoints. Null to skip the health check.</param>
+    /// <param name="queryHealth">Queries the endpoints. Null to skip the health check.</param>
     public async Task<ClusterReport> MakeAsync(
         PlanRequest request,
         EtcdRun? run,
-        Func<CancellationToken, Task<IReadOnlyList<EtcdEndpointHealth>>>? askHealth,
+        Func<CancellationToken, Task<IReadOnlyList<EtcdEndpointHealth>>>? queryHealth,
         string? healthProblem,
         ReportOrigin origin,
         CancellationToken cancellationToken)
     {
-        Task<IReadOnlyList<EtcdEndpointHealth>>? asking = askHealth?.Invoke(cancellationToken);
+        Task<IReadOnlyList<EtcdEndpointHealth>>? asking = queryHealth?.Invoke(cancellationToken);
         IReadOnlyList<ReportedHost> seen = await ObserveAsync(request, cancellationToken);
         (EtcdPlan? pending, string? problem) = await CompareAsync(request, seen, cancellationToken);
         EtcdBackupSchedule? schedule = request.Topology.BackupSchedule is null

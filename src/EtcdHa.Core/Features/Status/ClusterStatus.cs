@@ -36,12 +36,12 @@ internal static class ClusterStatus
         DateTimeOffset? end = health.Select(h => h.CertificateNotAfter).Append(certificateNotAfter).Min();
         string[] problems =
         [
-            .. quorum.IsListKnown ? quorum.Problems
+            .. quorum.IsMemberListKnown ? quorum.Problems
                 : quorum.Members.Where(m => m.Reason.Length > 0).GroupBy(m => m.Reason)
                     .Select(same => $"{string.Join(", ", same.Select(m => m.Name))}: {same.Key}"),
-            .. quorum.Topology.Members.Where(m => quorum.IsListKnown && quorum.Members.All(known => known.Member?.Name != m.Name))
+            .. quorum.Topology.Members.Where(m => quorum.IsMemberListKnown && quorum.Members.All(known => known.Member?.Name != m.Name))
                 .Select(m => $"{m.Name} is in the topology but is not a member of the cluster"),
-            .. quorum.Members.Where(m => m.Service == EtcdMemberService.Serving && !IsComplete(m.Health))
+            .. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving && !IsComplete(m.Health))
                 .Select(m => $"{m.Name}: {(m.Health is { Error.Length: > 0 } failed ? failed.Error : "reports no status")}"),
             .. If(pending.Length > 0, $"not promoted to voter yet: {string.Join(", ", pending)}"),
             .. If(
@@ -52,7 +52,7 @@ internal static class ClusterStatus
             .. If(lag >= MaxLag, $"a member is {lag} entries behind"),
             .. schedule is { State: not EtcdBackupScheduleState.Ok }
                 ? [$"the state of the backup schedule is {schedule.State}: {schedule.Reason}"] : Array.Empty<string>(),
-            .. end < now + CertificateReview.Month
+            .. end < now + CertificateReview.ExpiryWarningPeriod
                 ? [$"a certificate {(end < now ? "expired" : "expires")} on {ReportText.Moment(end.Value)} UTC"] : Array.Empty<string>(),
             .. controlPlane.SelectMany(host => host.Findings).Select(finding => $"{finding.Member}: {finding.Text}"),
         ];
@@ -79,7 +79,7 @@ internal static class ClusterStatus
                 .. If(state == EtcdClusterState.NoQuorum, quorum.HasQuorum == false ? "quorum is lost"
                     : $"{string.Join(", ", Reached(quorum).Select(m => m.Name))}: no leader, and no other member is reachable"),
                 .. If(state == EtcdClusterState.Unknown && problems.Length == 0, "no member returned the member list"),
-                .. If(state == EtcdClusterState.AtRisk && quorum.SpareFailures == 0, "one more failure stops the cluster"),
+                .. If(state == EtcdClusterState.AtRisk && quorum.FaultTolerance == 0, "one more failure stops the cluster"),
                 .. problems,
             ],
             Time = now,
@@ -91,18 +91,18 @@ internal static class ClusterStatus
     public static EtcdQuorum Nothing(EtcdTopology topology, string reason) => new()
     {
         Topology = topology,
-        IsListKnown = false,
+        IsMemberListKnown = false,
         Members =
         [
             .. topology.Members.Select(
-                m => new EtcdQuorumMember { Name = m.Name, Member = m, Service = EtcdMemberService.Unknown, Reason = reason }),
+                m => new EtcdQuorumMember { Name = m.Name, Member = m, ServingState = EtcdServingState.Unknown, Reason = reason }),
         ],
     };
 
     private static EtcdClusterState StateOf(EtcdQuorum quorum, bool hasAlarms, bool hasProblems)
         => IsLost(quorum) ? EtcdClusterState.NoQuorum
-            : quorum.Serving == 0 || !quorum.IsListKnown ? EtcdClusterState.Unknown
-            : quorum.SpareFailures == 0 || hasAlarms ? EtcdClusterState.AtRisk
+            : quorum.Serving == 0 || !quorum.IsMemberListKnown ? EtcdClusterState.Unknown
+            : quorum.FaultTolerance == 0 || hasAlarms ? EtcdClusterState.AtRisk
             : hasProblems ? EtcdClusterState.Degraded
             : EtcdClusterState.Ok;
 

@@ -66,7 +66,7 @@ internal sealed class ClusterStatusReader(
     {
         topology = RecordedFields.Resolve(topology, stagingPath);
         using var connections = new SshConnectionPool();
-        ISshConnector pooled = connections.Through(_ => connector);
+        ISshConnector pooled = connections.CreateConnector(_ => connector);
         await using var allHosts = new ClusterHosts(pooled, member => targets.Resolve(member, topology));
         ClusterHosts? hosts = throughSsh ? allHosts : null;
         var probe = new HealthProbe(new EtcdHealthClient(), throughSsh ? pooled : null, targets);
@@ -78,7 +78,7 @@ internal sealed class ClusterStatusReader(
         Task<ClusterView> observing =
             new ClusterObserver(topology, health, hosts, clock, memberTime).ObserveAsync(topology.Members, cancellationToken);
         Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, patience.Token);
-        Task<DateTimeOffset?> ending = health.FirstCertificateEndAsync(topology, patience.Token);
+        Task<DateTimeOffset?> ending = health.EarliestCertificateExpiryAsync(topology, patience.Token);
 
         // The backup and control plane checks get most of the time, because an unchecked host makes the cluster Degraded.
         TimeSpan hostTime = time * 0.8;
@@ -94,7 +94,7 @@ internal sealed class ClusterStatusReader(
         patience.CancelAfter(time * 0.1);
         await Task.WhenAll(observing, ending, saving, forcing, controlPlane);
         EtcdQuorum quorum = WithDangers(await observing, await forcing);
-        EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.Service == EtcdMemberService.Serving)];
+        EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving)];
         if (serving.Length > 0 && serving.All(m => m.Health?.Warning.Length > 0))
         {
             quorum = ClusterStatus.Nothing(

@@ -11,13 +11,13 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>The certificates that the API server on one control plane host uses for etcd.</summary>
 /// <param name="Host">The host, as the topology lists it.</param>
 /// <param name="Failure">Why the host could not be checked. Null if it was checked.</param>
-internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdFoundCertificate> Certificates, string? Failure = null)
+internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertificateStatus> Certificates, string? Failure = null)
 {
     /// <summary>What needs attention on this host.</summary>
     public IEnumerable<ReportFinding> Findings => Failure is not null
         ? [new(ReportSeverity.Problem, Host, $"the API server's client certificate was not checked: {Failure}")]
         : Certificates.SelectMany(certificate => certificate.Findings.Select(finding => new ReportFinding(
-            finding.State is EtcdCertificateState.Expiring or EtcdCertificateState.WeakMode
+            finding.State is EtcdCertificateState.Expiring or EtcdCertificateState.InsecurePermissions
                 ? ReportSeverity.Warning : ReportSeverity.Problem,
             Host,
             $"the API server's {certificate.Path} is {finding.State}: {finding.Text}")));
@@ -31,15 +31,15 @@ internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdFoundCer
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(time);
         var inspector = new CertificateInspector(
-            connector, new(now, CertificateReview.Month), new OperationLog(_ => { }, _ => { }), limit.Token);
-        var place = new EtcdFoundCertificate { Topology = topology, Source = EtcdCertificateSource.ControlPlane, Name = "", Path = "" };
+            connector, new(now, CertificateReview.ExpiryWarningPeriod), new OperationLog(_ => { }, _ => { }), limit.Token);
+        var place = new EtcdCertificateStatus { Topology = topology, Source = EtcdCertificateSource.ControlPlane, Name = "", Path = "" };
         return await Task.WhenAll(topology.ControlPlaneHosts().Select(async host =>
         {
-            List<EtcdFoundCertificate> found = [];
+            List<EtcdCertificateStatus> found = [];
             string? failure = null;
             try
             {
-                await inspector.AtApiServerAsync(place, targets.Resolve(host, topology), found.Add);
+                await inspector.InspectApiServerAsync(place, targets.Resolve(host, topology), found.Add);
             }
             catch (EtcdHaException e)
             {

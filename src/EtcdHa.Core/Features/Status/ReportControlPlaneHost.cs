@@ -9,7 +9,7 @@ internal sealed class ReportControlPlaneHost(ControlPlaneCheck check)
         [.. check.Certificates.Select(certificate => new ReportClientCertificate(certificate))];
 }
 
-internal sealed class ReportClientCertificate(EtcdFoundCertificate certificate)
+internal sealed class ReportClientCertificate(EtcdCertificateStatus certificate)
 {
     public string Path { get; } = certificate.Path;
     public string? Subject { get; } = certificate.Subject;

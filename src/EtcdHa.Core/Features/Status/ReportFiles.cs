@@ -34,12 +34,12 @@ internal sealed class ReportFiles
     public IReadOnlyList<string> Paths => [.. new[] { _html, _json }.OfType<string>()];
 
     /// <summary>Fails if a file exists. The content is not compared, because a new report always differs from an old one.</summary>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>FileAlreadyExists</c>.</exception>
     public void RequireFree()
     {
         if (Paths.FirstOrDefault(Path.Exists) is { } path)
         {
-            throw new EtcdStagingException(EtcdError.TopologyFileExists, path);
+            throw new EtcdStagingException(EtcdError.FileAlreadyExists, path);
         }
     }
 

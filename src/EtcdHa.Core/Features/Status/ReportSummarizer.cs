@@ -13,14 +13,14 @@ internal static class ReportSummarizer
     {
         EtcdPlanStepResult[]? done = material.Run is null ? null
             : [.. material.Run.Steps.Where(s => s.Outcome == EtcdPlanStepOutcome.Done)];
-        ReportHealth[] asked = [.. report.Members.Select(m => m.Health).OfType<ReportHealth>()];
-        bool? healthy = asked.Length == 0 ? null : asked.Length == report.Members.Count && asked.All(h => h.Healthy);
+        ReportHealth[] requested = [.. report.Members.Select(m => m.Health).OfType<ReportHealth>()];
+        bool? healthy = requested.Length == 0 ? null : requested.Length == report.Members.Count && requested.All(h => h.Healthy);
         return new ReportSummary
         {
             Healthy = healthy,
-            HealthyMembers = asked.Count(h => h.Healthy),
+            HealthyMembers = requested.Count(h => h.Healthy),
             HostsSeen = report.Members.Count(m => m.Host.Problem is null),
-            FilesRight = report.Files.Count(f => f.Right),
+            FilesValid = report.Files.Count(f => f.Right),
             Changes = done?.Length,
             Restarts = done?.Count(s => s.Step.RestartsUnit is not null),
             PendingChanges = material.Pending?.Steps.Count,
@@ -48,9 +48,9 @@ internal static class ReportSummarizer
 
     private static IEnumerable<ReportFinding> Findings(ClusterReport report, ReportMaterial material)
     {
-        if (material.HealthProblem is { } notAsked)
+        if (material.HealthProblem is { } notQueried)
         {
-            yield return new(ReportSeverity.Warning, null, $"health was not checked: {notAsked}");
+            yield return new(ReportSeverity.Warning, null, $"health was not checked: {notQueried}");
         }
 
         if (material.Run is { Outcome: not (EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged) } run)

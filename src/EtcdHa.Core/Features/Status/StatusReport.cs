@@ -23,7 +23,7 @@ internal static class StatusReport
 
     /// <summary>The active alarms. Null if no member could read them.</summary>
     public static IReadOnlyList<string>? Alarms(EtcdClusterStatus cluster) => cluster.Alarms.Count > 0
-        || cluster.Quorum.Members.Any(m => m is { Service: EtcdMemberService.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
+        || cluster.Quorum.Members.Any(m => m is { ServingState: EtcdServingState.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
 
     /// <summary>The list, or null if it is empty only because no member reported its status.</summary>
     public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
@@ -55,7 +55,7 @@ internal static class StatusReport
             s.Reason,
             s.Healthy,
             s.Voters,
-            s.SpareFailures,
+            s.FaultTolerance,
             s.Leader,
             Versions = IfKnown(s, s.Versions),
             Advisories = IfKnown(s, s.Advisories),
@@ -67,7 +67,7 @@ internal static class StatusReport
             s.VerifiedBackup,
             BackupSchedule = s.BackupSchedule?.State,
             Alarms = Alarms(s),
-            PendingMembers = s.Quorum.IsListKnown ? s.PendingMembers : null,
+            PendingMembers = s.Quorum.IsMemberListKnown ? s.PendingMembers : null,
             s.Notes,
             s.Time,
         }),
@@ -81,7 +81,7 @@ internal static class StatusReport
         string[] figures =
         [
             .. Enum.GetValues<EtcdClusterState>().Select(state => $"{state}={clusters.Count(s => s.State == state)}"),
-            .. Figure("spare_failures", clusters.Min(s => (double?)s.SpareFailures)),
+            .. Figure("fault_tolerance", clusters.Min(s => (double?)s.FaultTolerance)),
             .. Figure("lag", clusters.Max(s => (double?)s.Lag)),
             .. Figure("db", clusters.Max(s => 100.0 * s.DbSize / s.DbSizeQuota), "%"),
             .. Figure("certificate_days", clusters.Min(s => (s.CertificateNotAfter - s.Time)?.TotalDays)),

@@ -22,7 +22,7 @@ internal static class StatusSummary
     /// <summary>The number of healthy voters and the fault tolerance, as a sentence.</summary>
     public static string Quorum(EtcdQuorum quorum)
         => $"{quorum.Serving} of {ReportText.Counted(quorum.Voters, "voter")} healthy, {quorum.Quorum} needed for quorum."
-            + (quorum.SpareFailures > 0 ? $" The cluster tolerates {ReportText.Counted(quorum.SpareFailures, "failure")}." : "");
+            + (quorum.FaultTolerance > 0 ? $" The cluster tolerates {ReportText.Counted(quorum.FaultTolerance, "failure")}." : "");
 
     private static IEnumerable<string[]> Members(EtcdQuorum quorum) =>
     [
@@ -30,7 +30,7 @@ internal static class StatusSummary
         [
             m.Name,
             m.Member?.Address ?? string.Join(", ", m.PeerUrls),
-            m.Service == EtcdMemberService.Serving ? "healthy"
+            m.ServingState == EtcdServingState.Serving ? "healthy"
                 : Answers(m) ? (m.IsLearner ? "not promoted" : "unhealthy")
                 : m.Health is null ? "unknown" : "unreachable",
             m.IsLearner ? "learner" : m.Health?.Role ?? "",
@@ -78,7 +78,7 @@ internal static class StatusSummary
             yield break;
         }
 
-        foreach (EtcdQuorumMember member in cluster.Quorum.Members.Where(m => m.Service != EtcdMemberService.Serving))
+        foreach (EtcdQuorumMember member in cluster.Quorum.Members.Where(m => m.ServingState != EtcdServingState.Serving))
         {
             yield return ($"Find out why {member.Name} is not healthy:", "$topology | Get-EtcdMember");
             if (member.Member is { Name: var name } && !Answers(member))
@@ -94,7 +94,7 @@ internal static class StatusSummary
             yield return ("Show the alarms and how to clear them:", "$topology | Get-EtcdAlarm");
         }
 
-        if (cluster.CertificateNotAfter < cluster.Time + CertificateReview.Month)
+        if (cluster.CertificateNotAfter < cluster.Time + CertificateReview.ExpiryWarningPeriod)
         {
             yield return ("List the certificates and their expiry dates:", "$topology | Get-EtcdCertificate");
         }

@@ -17,7 +17,7 @@ internal static class MemberRemover
 
     /// <param name="wait">How long to wait for etcd to exit after its manifest is removed.</param>
     /// <param name="onlyData">Whether to keep the certificates and the kubelet configuration, because the member will start again.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back, and nothing else was moved.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back, and nothing else was moved.</exception>
     public static async Task<EtcdMemberRemoval> RemoveAsync(
         HostSession session, EtcdTopology topology, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken,
         bool onlyData = false)
@@ -27,8 +27,8 @@ internal static class MemberRemover
         if (state.IsPresent)
         {
             log.Verbose($"{session.HostName}: moving {(onlyData ? "" : "the kubelet's drop-in, certificates and ")}data aside");
-            string script = AsideScript.Functions + AsideScript.MakeRoom
-                + (onlyData ? $"data_aside {PosixShell.Join(paths.Data, paths.Log)}\n" : Rest(paths, state.Kubelet))
+            string script = MoveAsideScript.Functions + MoveAsideScript.ArchiveStoppedManifest
+                + (onlyData ? $"data_aside {PosixShell.Join(paths.Data, paths.Log)}\n" : RemainingFilesScript(paths, state.Kubelet))
                 + (state.HasBackupTimer && !onlyData ? BackupUnits.Remove : "");
             steps.AddRange(Results(await session.ChangeAsync("move the member's files aside", script, MoveTimeout, cancellationToken)));
         }
@@ -46,7 +46,7 @@ internal static class MemberRemover
     }
 
     /// <summary>Removes the manifest and waits for etcd to exit. Does nothing if there is no manifest and etcd is not running.</summary>
-    /// <exception cref="EtcdHostException"><c>EtcdStillRuns</c>: the manifest was put back.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back.</exception>
     public static async Task<IEnumerable<EtcdStepResult>> StopAsync(
         HostSession session, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
     {
@@ -57,27 +57,27 @@ internal static class MemberRemover
         }
 
         log.Verbose($"{session.HostName}: removing the manifest and waiting for etcd to exit");
-        string script = AsideScript.Functions + AsideScript.Stop(paths.Manifest, state.Etcd, paths.Data, wait, isForGood: true);
+        string script = MoveAsideScript.Functions + MoveAsideScript.Stop(paths.Manifest, state.Etcd, paths.Data, wait, isForGood: true);
         RemoteOutput answer = await session.ChangeAsync("remove the manifest", script, wait + MoveTimeout, cancellationToken);
-        if (answer.ExitCode == AsideScript.StillRuns)
+        if (answer.ExitCode == MoveAsideScript.StillRunning)
         {
             string kubelet = state.Kubelet.IsRunning
                 ? "the kubelet is running"
                 : $"the kubelet is {state.Kubelet.ActiveState} ({state.Kubelet.SubState}), and only the kubelet can stop a static pod";
             (string host, EtcdMember member) = (session.HostName, state.Member);
-            throw new EtcdHostException(EtcdError.EtcdStillRuns, host, wait.TotalSeconds, paths.Data, kubelet) { Subject = member };
+            throw new EtcdHostException(EtcdError.EtcdStopTimeout, host, wait.TotalSeconds, paths.Data, kubelet) { Subject = member };
         }
 
         return Results(answer);
     }
 
     // The script ignores signals, because the kubelet must be restarted once its drop-in is removed.
-    private static string Rest(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
+    private static string RemainingFilesScript(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}
         unit={{PosixShell.Quote(kubelet.LoadState)}}
         data={{PosixShell.Quote(paths.Data)}} pki={{PosixShell.Quote(paths.Certificates)}}
-        if in_use "$data"; then echo "etcd uses $data" >&2; exit {{AsideScript.InUse}}; fi
+        if in_use "$data"; then echo "etcd uses $data" >&2; exit {{MoveAsideScript.InUse}}; fi
         for file in {{PosixShell.Join(paths.Kubelet)}}; do
             if [ -e "$file" ]; then aside "$file" "$file.$stamp"; restart=1; fi
         done
@@ -92,7 +92,7 @@ internal static class MemberRemover
             aside "$pki/$file" "$pki.$stamp/$file"
         done
         rmdir -- "$pki/etcd" "$pki" 2>/dev/null || :
-        as_user sh -c {{PosixShell.Quote("set -eu\n" + AsideScript.Aside + "aside \"$@\"\n")}} sh \
+        as_user sh -c {{PosixShell.Quote("set -eu\n" + MoveAsideScript.Aside + "aside \"$@\"\n")}} sh \
             "$home/kubeadmcfg.yaml" "$home/kubeadmcfg.yaml.$stamp"
         data_aside "$data" {{PosixShell.Quote(paths.Log)}}
         [ ! -f "$data/restore/mark" ] || aside "$data/restore" "$data/restore.$stamp"
@@ -102,12 +102,12 @@ internal static class MemberRemover
 
     private static IEnumerable<EtcdStepResult> Results(RemoteOutput answer)
     {
-        RemoteAnswer told = answer.ThrowIfFailed().Answer;
+        RemoteAnswer reported = answer.ThrowIfFailed().Answer;
         return
         [
-            .. told.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),
-            .. told.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host no longer takes backups")),
-            .. told.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the drop-in was removed")),
+            .. reported.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),
+            .. reported.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host no longer takes backups")),
+            .. reported.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the drop-in was removed")),
         ];
 
         static EtcdStepResult Result(string action, string target, EtcdChange change, string reason)

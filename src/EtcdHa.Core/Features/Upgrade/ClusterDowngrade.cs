@@ -13,21 +13,21 @@ namespace EtcdHa.Core.Features.Upgrade;
 internal static class ClusterDowngrade
 {
     // The leader checks the cluster version every 4 s, and each member checks its storage version every 5 s.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(30);
 
     // How long to watch the members' status before trusting etcd's reply. An error may only be a lost response, and etcd 3.6 reports
     // success for a cancellation that failed.
-    private static readonly TimeSpan Doubt = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ConfirmationDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// Enables or cancels the downgrade if necessary, and waits until the members report the new state. The caller holds the host locks.
     /// </summary>
     /// <param name="target">The version to downgrade to, or null to cancel the downgrade.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdDowngradeFailed</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>DowngradeFailed</c>.</exception>
     public static async Task SetAsync(
         IEtcdClusterClient health, EtcdTopology topology, Version? target, TimeProvider clock, CancellationToken cancellationToken)
     {
-        var poll = new Poll(clock, Patience, TimeSpan.FromMilliseconds(500));
+        var poll = new Poll(clock, StatusTimeout, TimeSpan.FromMilliseconds(500));
         (long? answered, EtcdClusterException? refusal) = (null, null);
         while (true)
         {
@@ -41,12 +41,12 @@ internal static class ClusterDowngrade
 
             bool isTaken = rows.Any(r => r.DowngradeTarget is not null) == target is not null;
             refusal = isTaken ? null : refusal;
-            bool isDoubtful = answered is { } at && clock.GetElapsedTime(at) < Doubt;
+            bool isDoubtful = answered is { } at && clock.GetElapsedTime(at) < ConfirmationDelay;
             if (refusal is null ? poll.IsExpired : !isDoubtful)
             {
                 string why = string.Join("; ", open.Select(r => r.HasQuorum == true
                     ? $"{r.Member} has storage version {r.StorageVersion}" : $"{r.Member}: {r.Error}").DefaultIfEmpty("no healthy member"));
-                throw refusal ?? new EtcdClusterException(EtcdError.EtcdDowngradeFailed, topology, why) { Subject = topology };
+                throw refusal ?? new EtcdClusterException(EtcdError.DowngradeFailed, topology, why) { Subject = topology };
             }
 
             // Enable a downgrade only if all members answer, because an unreachable member's storage version is unknown.

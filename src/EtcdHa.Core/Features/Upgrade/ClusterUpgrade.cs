@@ -36,10 +36,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public bool MayDowngrade { get; init; }
 
     /// <summary>Whether etcd must convert the data before a member can run the desired, older version.</summary>
-    public bool LowersData => VersionOf(desired)?.Minor < view.DataMinor;
+    public bool DowngradesData => VersionOf(desired)?.Minor < view.DataMinor;
 
     /// <summary>Checks whether etcd must convert the data for an older version before the given hop.</summary>
-    public bool LowersDataBefore(EtcdTopology hop) => LowersData && hop == Last;
+    public bool DowngradesDataBefore(EtcdTopology hop) => DowngradesData && hop == Last;
 
     /// <summary>Checks whether a hop has a newer minor version than some member runs when that hop starts.</summary>
     public bool RaisesMinor(EtcdTopology hop)
@@ -55,13 +55,13 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public EtcdTopology Last => Hops.First(hop => hop.ImageTag == desired.ImageTag);
 
     /// <summary>Whether a downgrade to a minor version below the desired one is in progress, and must be cancelled first.</summary>
-    public bool EndsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
+    public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
     /// <summary>
     /// A member that is not healthy but may still be starting after an interrupted upgrade, or null. Its manifest has either the next
     /// version or the oldest running version.
     /// </summary>
-    public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.Works(m)).Select(m => m.Member)
+    public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } has && (has == Next || has == _oldest)
             && view.Hosts[m.Name].IsKubeletRunning);
 
@@ -69,7 +69,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private Version? Next => VersionOf(Hops is [var first, ..] ? first : desired);
 
     /// <summary>Returns the members that do not run the topology's etcd version.</summary>
-    public static IReadOnlyList<EtcdMember> Others(ClusterView view, EtcdTopology topology)
+    public static IReadOnlyList<EtcdMember> MembersOnOtherVersion(ClusterView view, EtcdTopology topology)
     {
         Version? version = VersionOf(topology);
         return [.. Running(view).Where(m => m.Version != version).Select(m => m.Member)];
@@ -81,8 +81,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
 
     /// <summary>Checks whether this change is a downgrade, so that its rollback leads to the newest version that a member has.</summary>
     /// <param name="wasBegun">See <see cref="IsDowngrade"/>.</param>
-    public bool LeadsDown(bool wasBegun)
-        => LowersData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
+    public bool IsDowngradeDirection(bool wasBegun)
+        => DowngradesData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
 
     /// <summary>Checks whether a downgrade is in progress.</summary>
     /// <param name="wasBegun">Whether a downgrade was recorded as started. etcd does not track a patch downgrade, and forgets a minor
@@ -95,7 +95,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// is left.
     /// </summary>
     /// <param name="wasDowngradeBegun">See <see cref="IsDowngrade"/>.</param>
-    public static EtcdTopology? Before(ClusterView view, bool wasDowngradeBegun)
+    public static EtcdTopology? RollbackTarget(ClusterView view, bool wasDowngradeBegun)
     {
         EtcdTopology topology = view.Quorum.Topology;
         bool isDowngrade = IsDowngrade(view, wasDowngradeBegun);
@@ -107,17 +107,17 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     }
 
     /// <summary>Runs all pre-upgrade checks, and returns one row per check.</summary>
-    public async Task<IReadOnlyList<EtcdUpdateCheck>> CheckAsync(
+    public async Task<IReadOnlyList<EtcdUpgradeCheck>> CheckAsync(
         ClusterHosts hosts, IEtcdClusterClient health, CancellationToken cancellationToken)
     {
-        string[][] images = await Task.WhenAll(Now.Members.Select(m => LackingAsync(hosts, m, cancellationToken)));
+        string[][] images = await Task.WhenAll(Now.Members.Select(m => MissingImagesAsync(hosts, m, cancellationToken)));
         IReadOnlyList<CheckResult>?[] disks = await Task.WhenAll(
             Now.Members.Select(m => hosts.TryQueryAsync(m, DiskSpace(m), HostTime, cancellationToken)));
-        return [.. Evaluate(), .. await OfMembersAsync(health, cancellationToken), OfImages(images), OfDisks(disks)];
+        return [.. Evaluate(), .. await CheckWithEtcdAsync(health, cancellationToken), CheckImages(images), CheckDisks(disks)];
     }
 
     /// <summary>Pulls the images of all hops on every host, including hosts whose member keeps its version for now.</summary>
-    /// <exception cref="EtcdHostException"><c>EtcdImageDiffers</c>: the same tag has different digests on different hosts.</exception>
+    /// <exception cref="EtcdHostException"><c>ImageDigestMismatch</c>: the same tag has different digests on different hosts.</exception>
     public async Task PullAsync(ClusterContext context, CancellationToken cancellationToken)
     {
         var pulled = new ConcurrentBag<EtcdHostImage>();
@@ -138,19 +138,19 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                 .Select(g => $"{string.Join(", ", g.Select(p => p.HostName).Order(StringComparer.Ordinal))}: {g.Key}")];
             if (digests.Length > 1)
             {
-                throw new EtcdHostException(EtcdError.EtcdImageDiffers, same.Key.Image, string.Join("; ", digests)) { Subject = Now };
+                throw new EtcdHostException(EtcdError.ImageDigestMismatch, same.Key.Image, string.Join("; ", digests)) { Subject = Now };
             }
         }
     }
 
     /// <summary>Runs the checks that need only the cluster view.</summary>
-    public IEnumerable<EtcdUpdateCheck> Evaluate()
+    public IEnumerable<EtcdUpgradeCheck> Evaluate()
     {
         // An interrupted upgrade may have left a member with an etcd version that does not start. That is only a warning, because this run
         // replaces the version. A member that has the same version as the others is down for another reason.
         string[] left =
         [
-            .. view.Quorum.Members.Where(m => !ClusterView.Works(m) && m.Member is not null)
+            .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
                 .Where(m => Installed(view, m.Member!) is { } has && has != Next && has != _oldest)
                 .Select(m => $"{m.Name}: {m.Reason}"),
         ];
@@ -160,39 +160,39 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .. view.Quorum.Members.Where(m => m.IsLearner).Select(m => $"{m.Name} is a learner"),
         ];
         yield return problems.Length == 0 && left.Length == 0
-                ? Row(EtcdUpdateCheckKind.Health, "all members are healthy, and no alarm is active")
+                ? Row(EtcdUpgradeCheckKind.Health, "all members are healthy, and no alarm is active")
             : problems.Length == 0
                 ? Row(
-                    EtcdUpdateCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
+                    EtcdUpgradeCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
                     $"That member gets etcd {Next} first. The others follow once it is healthy.")
             : Row(
-                EtcdUpdateCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
+                EtcdUpgradeCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
                 "Repair the cluster first. Run Get-EtcdCluster and Test-EtcdClusterHealth for details.");
         if (_oldest is null || VersionOf(desired) is not { } version)
         {
             yield return Row(
-                EtcdUpdateCheckKind.Way, _oldest is null ? "no member reports its version" : $"{desired.ImageTag} is not a version",
+                EtcdUpgradeCheckKind.UpgradePath, _oldest is null ? "no member reports its version" : $"{desired.ImageTag} is not a version",
                 EtcdCheckSeverity.Error, "Specify a version, such as 3.5.30, and check the cluster with Test-EtcdClusterHealth.");
             yield break;
         }
 
         yield return Row(
-            EtcdUpdateCheckKind.Version, Versions(view),
+            EtcdUpgradeCheckKind.Version, Versions(view),
             Running(view).Select(m => m.Version).Distinct().Count() > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return RollbackRemedy(version) is { } remedy
             ? Row(
-                EtcdUpdateCheckKind.Way, $"all members run etcd {_oldest} or newer, and {version} cannot start with their data",
+                EtcdUpgradeCheckKind.UpgradePath, $"all members run etcd {_oldest} or newer, and {version} cannot start with their data",
                 EtcdCheckSeverity.Error, remedy)
             : Row(
-                EtcdUpdateCheckKind.Way, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
-        yield return OfArguments();
+                EtcdUpgradeCheckKind.UpgradePath, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
+        yield return CheckArguments();
         string[] advisories = [.. EtcdAdvisories.AllOf(version)];
-        yield return advisories.Length == 0 ? Row(EtcdUpdateCheckKind.Advisory, $"no known issues in etcd {version}")
-            : Row(EtcdUpdateCheckKind.Advisory, string.Join(" ", advisories), EtcdCheckSeverity.Warning, "Choose a newer patch release.");
+        yield return advisories.Length == 0 ? Row(EtcdUpgradeCheckKind.Advisory, $"no known issues in etcd {version}")
+            : Row(EtcdUpgradeCheckKind.Advisory, string.Join(" ", advisories), EtcdCheckSeverity.Warning, "Choose a newer patch release.");
         if (version > _oldest)
         {
             yield return Row(
-                EtcdUpdateCheckKind.WayBack,
+                EtcdUpgradeCheckKind.Rollback,
                 version.Minor == _oldest.Minor
                     ? $"at any time, because every etcd {version.ToString(2)} can read the data: Update-EtcdCluster -EtcdVersion {_oldest}"
                     : "Update-EtcdCluster -Undo, while a member still has the old version (see -HoldLast); afterwards "
@@ -220,7 +220,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// members are upgraded.
     /// </summary>
     /// <returns>False if that did not happen within 30 s, or if no member reported the cluster version.</returns>
-    public static async Task<bool> FollowsAsync(
+    public static async Task<bool> WaitForClusterVersionAsync(
         IEtcdClusterClient health, EtcdTopology topology, TimeProvider clock, CancellationToken cancellationToken)
     {
         return await new Poll(clock, FollowTime, TimeSpan.FromSeconds(1)).UntilAsync(FollowsNowAsync, yes => yes, cancellationToken);
@@ -257,28 +257,28 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     // Returns advice for a version that cannot start with the current data, or null if nothing blocks the change.
     private string? RollbackRemedy(Version version)
     {
-        if (!LowersData)
+        if (!DowngradesData)
         {
             return null;
         }
 
         const string Snapshot = "The data from before the upgrade can only be restored from a snapshot.";
-        IReadOnlyList<Version> way = EtcdUpgrade.Rollback(Running(view).Max(m => m.Version)!, version);
-        Version[] able = [.. way.Where(v => v.Minor >= EtcdUpgrade.FirstWithDowngrade - 1)];
-        return able.Length < way.Count
+        IReadOnlyList<Version> path = EtcdUpgrade.Rollback(Running(view).Max(m => m.Version)!, version);
+        Version[] able = [.. path.Where(v => v.Minor >= EtcdUpgrade.FirstWithDowngrade - 1)];
+        return able.Length < path.Count
                 ? "Only etcd 3.6 and newer can convert their data for the previous minor version. "
                     + (able.Length > 0 ? $"Update-EtcdCluster -Downgrade can reach {string.Join(", then ", able.AsEnumerable())}. " : "")
                     + Snapshot
-            : way.Count > 1 ? $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", way)}."
+            : path.Count > 1 ? $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", path)}."
             : MayDowngrade ? null
             : "Use -Downgrade to have etcd convert the data for that version first. " + Snapshot;
     }
 
     // Runs the checks that need a request to etcd.
-    private async Task<IReadOnlyList<EtcdUpdateCheck>> OfMembersAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<EtcdUpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
     {
         int[] minors = [.. Running(view).Select(m => m.Version).Concat(Hops.Select(VersionOf).OfType<Version>()).Select(v => v.Minor)];
-        List<EtcdUpdateCheck> rows = [];
+        List<EtcdUpgradeCheck> rows = [];
         if (view.Endpoint is not { } endpoint)
         {
             return rows;
@@ -286,26 +286,26 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
 
         if (minors.Any(m => m < 5) && minors.Any(m => m >= 5))
         {
-            rows.Add(await QueryAsync(EtcdUpdateCheckKind.Authentication, VersionChange.IsAuthenticationOn, isOn => isOn
+            rows.Add(await QueryAsync(EtcdUpgradeCheckKind.Authentication, VersionChange.IsAuthenticationOn, isOn => isOn
                 ? Row(
-                    EtcdUpdateCheckKind.Authentication, "authentication is enabled, which a mix of etcd 3.4 and 3.5 does not support",
+                    EtcdUpgradeCheckKind.Authentication, "authentication is enabled, which a mix of etcd 3.4 and 3.5 does not support",
                     EtcdCheckSeverity.Error,
                     "Run etcdctl auth disable first, and etcdctl auth enable once all members have the new version.")
-                : Row(EtcdUpdateCheckKind.Authentication, "authentication is disabled")));
+                : Row(EtcdUpgradeCheckKind.Authentication, "authentication is disabled")));
         }
 
-        if (LowersData && RollbackRemedy(VersionOf(desired)!) is null && DowngradeMinor(view) is null)
+        if (DowngradesData && RollbackRemedy(VersionOf(desired)!) is null && DowngradeMinor(view) is null)
         {
             string target = VersionOf(desired)!.ToString(2);
-            rows.Add(await QueryAsync(EtcdUpdateCheckKind.Way, VersionChange.ValidateDowngrade(target), _ => Row(
-                EtcdUpdateCheckKind.WayBack,
+            rows.Add(await QueryAsync(EtcdUpgradeCheckKind.UpgradePath, VersionChange.ValidateDowngrade(target), _ => Row(
+                EtcdUpgradeCheckKind.Rollback,
                 $"Update-EtcdCluster -Undo, while a member is not yet at {target} (see -HoldLast); afterwards a new upgrade",
                 EtcdCheckSeverity.Information)));
         }
 
         return rows;
 
-        async Task<EtcdUpdateCheck> QueryAsync(EtcdUpdateCheckKind kind, EtcdCall<bool> call, Func<bool, EtcdUpdateCheck> row)
+        async Task<EtcdUpgradeCheck> QueryAsync(EtcdUpgradeCheckKind kind, EtcdCall<bool> call, Func<bool, EtcdUpgradeCheck> row)
         {
             try
             {
@@ -318,7 +318,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
     }
 
-    private EtcdUpdateCheck OfArguments()
+    private EtcdUpgradeCheck CheckArguments()
     {
         string[] renamed =
         [
@@ -334,18 +334,18 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
         catch (EtcdTopologyException e)
         {
-            return Row(EtcdUpdateCheckKind.Arguments, e.Message, EtcdCheckSeverity.Error, e.RecommendedAction);
+            return Row(EtcdUpgradeCheckKind.Arguments, e.Message, EtcdCheckSeverity.Error, e.RecommendedAction);
         }
 
-        return renamed.Length == 0 ? Row(EtcdUpdateCheckKind.Arguments, "the new etcd supports all extra arguments")
-            : Row(EtcdUpdateCheckKind.Arguments, string.Join("; ", renamed), EtcdCheckSeverity.Information);
+        return renamed.Length == 0 ? Row(EtcdUpgradeCheckKind.Arguments, "the new etcd supports all extra arguments")
+            : Row(EtcdUpgradeCheckKind.Arguments, string.Join("; ", renamed), EtcdCheckSeverity.Information);
     }
 
     private static IEnumerable<EtcdNameValue> Arguments(EtcdTopology topology)
         => topology.ExtraArgs.Concat(topology.Members.SelectMany(m => m.ExtraArgs));
 
     // Returns the images that a host still has to pull. A single empty string means that the host is unreachable.
-    private async Task<string[]> LackingAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
+    private async Task<string[]> MissingImagesAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
     {
         if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTime, cancellationToken) is not { } facts)
         {
@@ -365,7 +365,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return [.. lacking];
     }
 
-    private EtcdUpdateCheck OfImages(string[][] lacking)
+    private EtcdUpgradeCheck CheckImages(string[][] lacking)
     {
         (EtcdMember Member, string[] Images)[] hosts = [.. Now.Members.Zip(lacking).Where(h => h.Second.Length > 0)];
         string[] silent = [.. hosts.Where(h => h.Images is [""]).Select(h => h.Member.Name)];
@@ -373,11 +373,11 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .Select(g => $"{g.Key} ({string.Join(", ", g.Select(h => h.Member))})");
         return silent.Length > 0
                 ? Row(
-                    EtcdUpdateCheckKind.Image, $"{string.Join(", ", silent)} cannot be reached by SSH", EtcdCheckSeverity.Error,
+                    EtcdUpgradeCheckKind.Image, $"{string.Join(", ", silent)} cannot be reached by SSH", EtcdCheckSeverity.Error,
                     "Run Test-EtcdHost to find the cause.")
             : hosts.Length == 0
-                ? Row(EtcdUpdateCheckKind.Image, "all hosts have " + string.Join(", ", Hops.Select(EtcdImage.For).Distinct()))
-            : Row(EtcdUpdateCheckKind.Image, "to be pulled first: " + string.Join(", ", absent), EtcdCheckSeverity.Information);
+                ? Row(EtcdUpgradeCheckKind.Image, "all hosts have " + string.Join(", ", Hops.Select(EtcdImage.For).Distinct()))
+            : Row(EtcdUpgradeCheckKind.Image, "to be pulled first: " + string.Join(", ", absent), EtcdCheckSeverity.Information);
     }
 
     private HostQuery<IReadOnlyList<CheckResult>> DiskSpace(EtcdMember member)
@@ -388,7 +388,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return new("", answer => [.. check.Evaluate(subject, answer)]) { Needs = [check.Query(subject)] };
     }
 
-    private EtcdUpdateCheck OfDisks(IReadOnlyList<CheckResult>?[] disks)
+    private EtcdUpgradeCheck CheckDisks(IReadOnlyList<CheckResult>?[] disks)
     {
         (EtcdMember Member, CheckResult Result)[] found =
         [
@@ -396,14 +396,14 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                 .SelectMany(d => d.Second, (d, result) => (d.First, result))
                 .Where(d => d.result.Severity > EtcdCheckSeverity.Information),
         ];
-        return found.Length == 0 ? Row(EtcdUpdateCheckKind.DiskSpace, "all hosts have enough free space")
+        return found.Length == 0 ? Row(EtcdUpgradeCheckKind.DiskSpace, "all hosts have enough free space")
             : Row(
-                EtcdUpdateCheckKind.DiskSpace, string.Join("; ", found.Select(f => $"{f.Member}: {f.Result.Finding}")),
+                EtcdUpgradeCheckKind.DiskSpace, string.Join("; ", found.Select(f => $"{f.Member}: {f.Result.Finding}")),
                 found.Max(f => f.Result.Severity), found.MaxBy(f => f.Result.Severity).Result.Remedy);
     }
 
-    private EtcdUpdateCheck Row(
-        EtcdUpdateCheckKind check, string finding, EtcdCheckSeverity severity = EtcdCheckSeverity.Passed, string remedy = "") => new()
+    private EtcdUpgradeCheck Row(
+        EtcdUpgradeCheckKind check, string finding, EtcdCheckSeverity severity = EtcdCheckSeverity.Passed, string remedy = "") => new()
         {
             Topology = Now,
             StagingPath = stagingPath,

@@ -46,7 +46,7 @@ internal static partial class UpgradePath
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {
-                at = Shaped(at, desired);
+                at = WithKubernetesVersion(at, desired);
                 if (next > running.Max() && VersionGate.Conflict(at) is null)
                 {
                     links.Add(at);
@@ -56,10 +56,10 @@ internal static partial class UpgradePath
             links.Add(at = WithTag(at, tag));
         }
 
-        return at.KubernetesVersion == desired.KubernetesVersion ? links : [.. links, Shaped(at, desired)];
+        return at.KubernetesVersion == desired.KubernetesVersion ? links : [.. links, WithKubernetesVersion(at, desired)];
     }
 
-    private static EtcdTopology Shaped(EtcdTopology at, EtcdTopology desired)
+    private static EtcdTopology WithKubernetesVersion(EtcdTopology at, EtcdTopology desired)
         => WithTag(at with { KubernetesVersion = desired.KubernetesVersion }, EtcdImage.TagOf(at));
 
     /// <summary>Returns the topology with the given image tag, which is used exactly as written.</summary>

@@ -58,7 +58,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             {
                 Pending = Change.OnCluster("cancel the downgrade"),
                 Apply = token => SetDowngradeAsync(null, token),
-            }.When(upgrade.EndsDowngrade),
+            }.When(upgrade.CancelsDowngrade),
             .. upgrade.Hops.TakeWhile((_, i) => i == 0 || !state.IsHeldAt(upgrade.Hops[i - 1])).SelectMany(hop => PhasesOf(state, hop)),
         ];
         string held = state.Held is null ? "" : $"; {state.Held} keeps its version";
@@ -82,7 +82,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ]);
     }
 
-    /// <exception cref="EtcdClusterException"><c>EtcdUpdateRefused</c>, <c>EtcdUpdateWindowClosed</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>UpgradeRefused</c>, <c>UpgradeRollbackUnavailable</c>.</exception>
     protected override async Task<UpgradeState> ObserveAsync(CancellationToken cancellationToken)
     {
         (ClusterView view, EtcdTopology desired) = await ObserveDesiredAsync(cancellationToken);
@@ -98,11 +98,11 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
 
         // Holding back the leader saves a leadership transfer. Once the plan is confirmed, keep that member even if the leader changes.
-        IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.Others(view, upgrade.Last) : [];
+        IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.MembersOnOtherVersion(view, upgrade.Last) : [];
         _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
         var state = new UpgradeState(upgrade, view, _held, null);
         EtcdTopology first = upgrade.Hops[0];
-        if (upgrade.EndsDowngrade || upgrade.LowersDataBefore(first))
+        if (upgrade.CancelsDowngrade || upgrade.DowngradesDataBefore(first))
         {
             return state;
         }
@@ -137,7 +137,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             {
                 Pending = Change.OnCluster($"enable the downgrade to {version.ToString(2)}"),
                 Apply = token => SetDowngradeAsync(version, token),
-            }.When(upgrade.LowersDataBefore(hop)),
+            }.When(upgrade.DowngradesDataBefore(hop)),
             new($"restart-members/{name}", $"Restart one member at a time with etcd {version}, the leader last{RollbackNotice(state, hop)}")
             {
                 Pending =
@@ -172,16 +172,16 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         // Connect to every host, because all of them are needed to decide whether a rollback is possible.
         await Task.WhenAll(Topology.Members.Select(m => Context.Hosts.OpenAsync(m, cancellationToken)));
         ClusterView view = await ObserveClusterAsync(cancellationToken);
-        return ClusterUpgrade.Before(view, Context.Staging.IsDowngrading) is { } before ? (view, before)
-            : throw new EtcdClusterException(EtcdError.EtcdUpdateWindowClosed, Topology, ClusterUpgrade.Versions(view))
+        return ClusterUpgrade.RollbackTarget(view, Context.Staging.IsDowngrading) is { } before ? (view, before)
+            : throw new EtcdClusterException(EtcdError.UpgradeRollbackUnavailable, Topology, ClusterUpgrade.Versions(view))
             {
                 Subject = view.Quorum,
             };
     }
 
-    private void Require(IReadOnlyList<EtcdUpdateCheck> checks)
+    private void Require(IReadOnlyList<EtcdUpgradeCheck> checks)
     {
-        foreach (EtcdUpdateCheck check in checks.Where(c => c.Severity == EtcdCheckSeverity.Warning))
+        foreach (EtcdUpgradeCheck check in checks.Where(c => c.Severity == EtcdCheckSeverity.Warning))
         {
             Context.Events.Warning($"{check.Finding.TrimEnd('.')}. {check.Remedy}");
         }
@@ -190,7 +190,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         {
             string findings = string.Join("; ", errors.Select(e => e.Finding));
             string remedies = string.Join(" ", errors.Select(e => e.Remedy));
-            throw new EtcdClusterException(EtcdError.EtcdUpdateRefused, Topology, findings, remedies) { Subject = errors };
+            throw new EtcdClusterException(EtcdError.UpgradeRefused, Topology, findings, remedies) { Subject = errors };
         }
     }
 
@@ -205,7 +205,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             const string Remedy = "Add the settings that the cluster was built with (caKeyHost, kubelet) to the topology, or run "
                 + "Install-EtcdCluster first, which shows these changes and asks for confirmation.";
             string finding = $"the hosts need changes other than the etcd version: {others}";
-            throw new EtcdClusterException(EtcdError.EtcdUpdateRefused, plan!.Topology, finding, Remedy) { Subject = plan };
+            throw new EtcdClusterException(EtcdError.UpgradeRefused, plan!.Topology, finding, Remedy) { Subject = plan };
         }
 
         return plan is null ? Task.CompletedTask : InstallProcedure.RequireQuorum(plan, Context.Settings);
@@ -217,7 +217,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
     private Task RecordAsync(ClusterUpgrade upgrade, string finishCommand, CancellationToken cancellationToken)
     {
         // Record whether this is a downgrade, because Update-EtcdCluster -Undo needs to know and etcd does not remember it.
-        Context.Staging.IsDowngrading = upgrade.LeadsDown(Context.Staging.IsDowngrading);
+        Context.Staging.IsDowngrading = upgrade.IsDowngradeDirection(Context.Staging.IsDowngrading);
         return OperationRecord.BeginAsync(Context.Hosts, OperationKind.Upgrade, finishCommand, cancellationToken);
     }
 
@@ -250,8 +250,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         {
             isDone = await InstallAsync(state, hop, cancellationToken);
         }
-        catch (EtcdHaException e) when (upgrade.LowersDataBefore(hop)
-            && e.Id is EtcdError.EtcdUpdateRefused or EtcdError.EtcdPlanBreaksQuorum)
+        catch (EtcdHaException e) when (upgrade.DowngradesDataBefore(hop)
+            && e.Id is EtcdError.UpgradeRefused or EtcdError.PlanBreaksQuorum)
         {
             // No member was changed.
             await SetDowngradeAsync(null, cancellationToken);
@@ -259,7 +259,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw;
         }
 
-        if (isDone && !isHeld && !await ClusterUpgrade.FollowsAsync(Context.Etcd, hop, Context.Clock, cancellationToken))
+        if (isDone && !isHeld && !await ClusterUpgrade.WaitForClusterVersionAsync(Context.Etcd, hop, Context.Clock, cancellationToken))
         {
             Context.Events.Warning(
                 $"All members run the image {hop.ImageTag}, but the cluster version does not match yet. Run Get-EtcdCluster for details.");
@@ -269,11 +269,11 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (!isDone)
         {
             string versions = ClusterUpgrade.Versions(await ObserveClusterAsync(cancellationToken));
-            throw new EtcdClusterException(EtcdError.EtcdUpdatePaused, Context.Topology, versions) { Subject = hop };
+            throw new EtcdClusterException(EtcdError.UpgradePaused, Context.Topology, versions) { Subject = hop };
         }
 
         // A cancelled downgrade is over once all members have the same version again.
-        Context.Staging.IsDowngrading &= upgrade.LowersData || isHeld;
+        Context.Staging.IsDowngrading &= upgrade.DowngradesData || isHeld;
     }
 
     // Returns false if a host failed. The failure has already been reported.

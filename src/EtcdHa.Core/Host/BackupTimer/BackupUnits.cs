@@ -31,7 +31,7 @@ internal static class BackupUnits
         """;
 
     /// <summary>The command that stops a running backup. Prints <c>ended|yes</c> if a backup was running.</summary>
-    public const string End = $"""
+    public const string Stop = $"""
         if systemctl show -p ActiveState -- {Service} | grep -q =activating; then systemctl stop -- {Service}; echo 'ended|yes'; fi
 
         """;

@@ -12,10 +12,10 @@ namespace EtcdHa.Core.Host.BackupTimer;
 internal sealed record ScheduledBackup(string Path, string ClusterId, DateTimeOffset Time, long Revision);
 
 /// <summary>The state of the scheduled backups on a host.</summary>
-/// <param name="IsOn">Whether the timer is active and enabled at boot.</param>
+/// <param name="IsEnabled">Whether the timer is active and enabled at boot.</param>
 /// <param name="HasFailed">Whether the last run failed.</param>
-/// <param name="Words">The status message of the last run; null if there was no run.</param>
-internal sealed record ScheduledBackups(bool IsOn, bool HasFailed, string? Words, IReadOnlyList<ScheduledBackup> Backups)
+/// <param name="StatusMessage">The status message of the last run; null if there was no run.</param>
+internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? StatusMessage, IReadOnlyList<ScheduledBackup> Backups)
 {
     // The time format in the file names that BackupScript writes.
     private const string TimeInName = "yyyy-MM-dd'T'HHmmss'Z'";

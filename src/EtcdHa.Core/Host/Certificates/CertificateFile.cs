@@ -16,21 +16,21 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
     /// <param name="flags">The flags of the member's etcd; null if etcd is not running.</param>
     public static IReadOnlyList<CertificateFile> OfMember(string directory, EtcdCommandLine? flags)
     {
-        string authority = flags?["trusted-ca-file"] ?? Place(directory, KubeadmCertificates.CaName, ".crt");
-        string peerAuthority = flags?["peer-trusted-ca-file"] ?? authority;
+        string authority = flags?["trusted-ca-file"] ?? DefaultPath(directory, KubeadmCertificates.CaName, ".crt");
+        string peerCa = flags?["peer-trusted-ca-file"] ?? authority;
         return
         [
             new(KubeadmCertificates.CaName, authority, null, null),
-            .. peerAuthority == authority
-                ? [] : new CertificateFile[] { new(KubeadmCertificates.CaName, peerAuthority, null, null) },
+            .. peerCa == authority
+                ? [] : new CertificateFile[] { new(KubeadmCertificates.CaName, peerCa, null, null) },
             Named(KubeadmCertificates.ServerName, flags?["cert-file"], flags?["key-file"], authority),
-            Named(KubeadmCertificates.PeerName, flags?["peer-cert-file"], flags?["peer-key-file"], peerAuthority),
+            Named(KubeadmCertificates.PeerName, flags?["peer-cert-file"], flags?["peer-key-file"], peerCa),
             Named(KubeadmCertificates.HealthcheckClientName, null, null, authority),
             Named(KubeadmCertificates.ApiServerClientName, null, null, authority),
         ];
 
         CertificateFile Named(string name, string? certificate, string? key, string ca)
-            => new(name, certificate ?? Place(directory, name, ".crt"), key ?? Place(directory, name, ".key"), ca);
+            => new(name, certificate ?? DefaultPath(directory, name, ".crt"), key ?? DefaultPath(directory, name, ".key"), ca);
     }
 
     /// <summary>Returns the certificate files that an API server uses for etcd.</summary>
@@ -38,17 +38,17 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
     public static IReadOnlyList<CertificateFile> OfApiServer(string directory, ApiServerManifest? manifest)
     {
         const string Client = KubeadmCertificates.ApiServerClientName;
-        string authority = manifest?[ApiServerManifest.CaFileFlag] ?? Place(directory, KubeadmCertificates.CaName, ".crt");
+        string authority = manifest?[ApiServerManifest.CaFileFlag] ?? DefaultPath(directory, KubeadmCertificates.CaName, ".crt");
         return
         [
             new(KubeadmCertificates.CaName, authority, null, null),
             new(
                 Client,
-                manifest?[ApiServerManifest.CertFileFlag] ?? Place(directory, Client, ".crt"),
-                manifest?[ApiServerManifest.KeyFileFlag] ?? Place(directory, Client, ".key"),
+                manifest?[ApiServerManifest.CertFileFlag] ?? DefaultPath(directory, Client, ".crt"),
+                manifest?[ApiServerManifest.KeyFileFlag] ?? DefaultPath(directory, Client, ".key"),
                 authority),
         ];
     }
 
-    private static string Place(string directory, string name, string extension) => UnixPath.Join(directory, name + extension);
+    private static string DefaultPath(string directory, string name, string extension) => UnixPath.Join(directory, name + extension);
 }

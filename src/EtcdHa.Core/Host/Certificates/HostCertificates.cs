@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Host.Certificates;
 /// Inspects the etcd certificates of a member or an API server on its host. Needs neither a running etcd nor a quorum. Private keys stay on
 /// the host; only their public keys are read.
 /// </summary>
-internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertificate place)
+internal sealed class HostCertificates(CertificateReview review, EtcdCertificateStatus place)
 {
     private const int OthersRead = 0x3F;
     private const int OthersWrite = 0x12;
@@ -34,7 +34,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
 
     /// <summary>Returns a result template with the fields that all certificates of a host share.</summary>
     /// <param name="member">The member; null for a control plane host.</param>
-    public static EtcdFoundCertificate PlaceOf(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
+    public static EtcdCertificateStatus TemplateFor(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
     {
         Topology = topology,
         Member = member,
@@ -70,7 +70,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
     /// <summary>
     /// Inspects an API server's etcd certificates at the paths in its manifest, or else in the control plane's certificates directory.
     /// </summary>
-    public async Task<IReadOnlyList<EtcdFoundCertificate>> OfApiServerAsync(HostSession session, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<EtcdCertificateStatus>> OfApiServerAsync(HostSession session, CancellationToken cancellationToken)
         => (await ObserveAsync(
             session,
             [HostApiServer.Query],
@@ -85,9 +85,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
     {
         IReadOnlyList<CertificateFile> files = filesOf(null);
         HostAnswer first = await session.QueryAsync([.. queries, Query(files)], cancellationToken);
-        IReadOnlyList<CertificateFile> told = filesOf(first);
-        HostAnswer answer = told.SequenceEqual(files) ? first : await session.QueryAsync([Query(told)], cancellationToken);
-        return (Read(answer, told, profileOf), first);
+        IReadOnlyList<CertificateFile> reported = filesOf(first);
+        HostAnswer answer = reported.SequenceEqual(files) ? first : await session.QueryAsync([Query(reported)], cancellationToken);
+        return (Read(answer, reported, profileOf), first);
     }
 
     private static HostQuery Query(IReadOnlyList<CertificateFile> files)
@@ -110,10 +110,10 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
 
         Dictionary<string, string> texts = files.Zip(blocks).DistinctBy(f => f.First.Path)
             .ToDictionary(f => f.First.Path, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)), StringComparer.Ordinal);
-        List<EtcdFoundCertificate> rows = [];
+        List<EtcdCertificateStatus> rows = [];
         foreach (CertificateFile file in files)
         {
-            EtcdFoundCertificate row = place with { Name = file.Name, Path = file.Path };
+            EtcdCertificateStatus row = place with { Name = file.Name, Path = file.Path };
             string? key = file.KeyPath is null ? null : keys.Dequeue();
             PathState found = answer.State.Paths[file.Path];
             rows.Add(found.Kind == PathKind.Absent
@@ -128,8 +128,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
 
     /// <param name="publicHalf">The public key that the host reported; empty if the host has no openssl, null if there is no key to
     /// check.</param>
-    private static EtcdFoundCertificate WithFiles(
-        EtcdFoundCertificate row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, string? publicHalf)
+    private static EtcdCertificateStatus WithFiles(
+        EtcdCertificateStatus row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, string? publicHalf)
     {
         PathState certificate = paths[file.Path];
         PathState key = file.KeyPath is null ? PathState.Absent : paths[file.KeyPath];
@@ -142,13 +142,13 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         EtcdCertificateFinding?[] findings =
         [
             wrongKey is null ? null : new(EtcdCertificateState.KeyMismatch, $"its key {file.KeyPath} {wrongKey}"),
-            IsOpen(key, OthersRead) ? new(EtcdCertificateState.WeakMode, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}") : null,
-            IsOpen(certificate, OthersWrite)
-                ? new(EtcdCertificateState.WeakMode, $"its mode is {StepChange.Octal(certificate.Mode)}") : null,
+            IsAccessibleToOthers(key, OthersRead) ? new(EtcdCertificateState.InsecurePermissions, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}") : null,
+            IsAccessibleToOthers(certificate, OthersWrite)
+                ? new(EtcdCertificateState.InsecurePermissions, $"its mode is {StepChange.Octal(certificate.Mode)}") : null,
         ];
         return row with
         {
-            HasItsKey = wrongKey is not null ? false : publicHalf is { Length: > 0 } && row.Sha256 is not null ? true : null,
+            HasMatchingKey = wrongKey is not null ? false : publicHalf is { Length: > 0 } && row.Sha256 is not null ? true : null,
             Owner = certificate.Owner,
             Mode = StepChange.Octal(certificate.Mode),
             Findings = [.. row.Findings, .. findings.OfType<EtcdCertificateFinding>()],
@@ -156,10 +156,10 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
     }
 
     // Only regular files are checked, because the mode of a symbolic link is meaningless.
-    private static bool IsOpen(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
+    private static bool IsAccessibleToOthers(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
 
     // etcd checks a peer's source address against the peer's certificate, unless the certificate has no SANs (listener_tls.go).
-    private static EtcdFoundCertificate WithSources(EtcdFoundCertificate peer, IReadOnlyList<string> sources)
+    private static EtcdCertificateStatus WithSources(EtcdCertificateStatus peer, IReadOnlyList<string> sources)
     {
         string missing = string.Join(", ", sources.Except(peer.SubjectAlternativeName));
         return missing.Length == 0 || peer.SubjectAlternativeName.Count == 0 ? peer : peer with
@@ -167,7 +167,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             Findings =
             [
                 .. peer.Findings,
-                new(EtcdCertificateState.PeerSourceMissing, $"the SANs lack {missing}, the host's source address for peer connections"),
+                new(EtcdCertificateState.PeerAddressNotInSan, $"the SANs lack {missing}, the host's source address for peer connections"),
             ],
         };
     }
@@ -175,7 +175,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
 
 /// <param name="Rows">One result per certificate file.</param>
 /// <param name="CaPem">The CAs that the host trusts, as PEM.</param>
-internal sealed record ObservedCertificates(IReadOnlyList<EtcdFoundCertificate> Rows, string CaPem)
+internal sealed record ObservedCertificates(IReadOnlyList<EtcdCertificateStatus> Rows, string CaPem)
 {
     /// <summary>The source addresses that the member's host uses to reach the other members.</summary>
     public IReadOnlyList<string> Sources { get; init; } = [];

@@ -75,7 +75,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             answer => answer.Values("received").Max(size => (long?)long.Parse(size, NumberStyles.None, CultureInfo.InvariantCulture)));
     }
 
-    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public static DataDirectoryState Read(RemoteAnswer answer, EtcdTopology topology)
     {
         if (answer.Value("data")?.Split('|') is not [var kind and ("absent" or "empty" or "member"), var written])

@@ -17,7 +17,7 @@ internal static class HostDatabase
         try
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
-            await using var file = new Pages(await RemoteFile.WithoutSumAsync(session, path, cancellationToken), cancellationToken);
+            await using var file = new Pages(await RemoteFile.WithoutChecksumAsync(session, path, cancellationToken), cancellationToken);
 
             // Use a dedicated thread, because each page read blocks.
             return await Task.Factory.StartNew(
@@ -33,7 +33,7 @@ internal static class HostDatabase
     private sealed class Pages(RemoteFile file, CancellationToken cancellationToken) : Stream
     {
         // The first chunk is large enough to cover every offset at which bbolt's second page can begin.
-        private const int PieceLength = 128 << 10;
+        private const int ChunkLength = 128 << 10;
 
         private (long Start, ReadOnlyMemory<byte> Bytes) _piece = (-1, default);
 
@@ -45,11 +45,11 @@ internal static class HostDatabase
 
         public override int Read(byte[] buffer, int offset, int count)
         {
-            int skipped = (int)(Position % PieceLength);
+            int skipped = (int)(Position % ChunkLength);
             long start = Position - skipped;
             if (_piece.Start != start)
             {
-                _piece = (start, file.ReadAsync(start, PieceLength, cancellationToken).GetAwaiter().GetResult());
+                _piece = (start, file.ReadAsync(start, ChunkLength, cancellationToken).GetAwaiter().GetResult());
             }
 
             ReadOnlySpan<byte> rest = _piece.Bytes.Span[Math.Min(skipped, _piece.Bytes.Length)..];

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// token.</param>
 /// <param name="HasFile">Whether the complete snapshot is on the host.</param>
 /// <param name="IsReady">Whether the member's restored data is complete but not yet moved into place.</param>
-internal sealed record RestoreMark(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)
+internal sealed record RestoreRecord(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)
 {
     /// <summary>
     /// Returns the restore's working folder. It is next to the member's data, so that the restored data can be renamed into place.
@@ -26,7 +26,7 @@ internal sealed record RestoreMark(string Token, string Source, RestoreRevisions
     }
 
     /// <summary>Returns a query for the host's restore record. The result is null if there is no unfinished restore.</summary>
-    public static HostQuery<RestoreMark?> Query(EtcdTopology topology) => new(
+    public static HostQuery<RestoreRecord?> Query(EtcdTopology topology) => new(
         $$"""
         folder={{PosixShell.Quote(Folder(topology))}}
         if [ -f "$folder/mark" ]; then
@@ -37,6 +37,6 @@ internal sealed record RestoreMark(string Token, string Source, RestoreRevisions
         answer => answer.Rows("restore", 7).FirstOrDefault() is [var token, var source, var from, var to, var started, var file, var data]
             && long.TryParse(from, CultureInfo.InvariantCulture, out long newest)
             && long.TryParse(to, CultureInfo.InvariantCulture, out long first)
-            ? new RestoreMark(token, source, new(newest, first), started.Length > 0, file.Length > 0, data.Length > 0)
+            ? new RestoreRecord(token, source, new(newest, first), started.Length > 0, file.Length > 0, data.Length > 0)
             : null);
 }

@@ -11,7 +11,7 @@ internal sealed record RestoreRevisions(long NewestKnown, long First)
     private const long PerSecond = 100_000;
 
     // The revision bump if the data is already ahead of the clock. No cluster has written this many revisions since.
-    private const long Leap = 1_000_000_000;
+    private const long FallbackBump = 1_000_000_000;
 
     private static readonly DateTimeOffset Epoch = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -19,7 +19,7 @@ internal sealed record RestoreRevisions(long NewestKnown, long First)
         => new(newestKnown, Above(newestKnown, (long)(now - Epoch).TotalSeconds * PerSecond));
 
     /// <summary>Returns the number of revisions to skip after a snapshot's last revision.</summary>
-    public long RaiseOf(long revision) => Above(revision, First) - revision;
+    public long BumpFor(long revision) => Above(revision, First) - revision;
 
-    private static long Above(long revision, long desired) => desired > revision ? desired : revision + Leap;
+    private static long Above(long revision, long desired) => desired > revision ? desired : revision + FallbackBump;
 }

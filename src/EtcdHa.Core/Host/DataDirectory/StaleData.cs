@@ -19,7 +19,7 @@ internal static class StaleData
     /// <param name="answer">The host's response, with the manifest's state and the result of
     /// <see cref="DataDirectoryState.Query"/>.</param>
     /// <returns>The changes, with the move enabled if it is needed.</returns>
-    /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryForeign</c>: nothing was changed.</exception>
+    /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryNotAdoptable</c>: nothing was changed.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<StepChange> changes, HostAnswer answer)
     {
         EtcdStaleData how = target.Settings.StaleData;
@@ -37,7 +37,7 @@ internal static class StaleData
             : how == EtcdStaleData.MoveAside
                 ? [.. changes.Select(c => c.Step is MoveAsideStep ? c with { Change = EtcdChange.MovedAside, Reason = found.Text } : c)]
             : throw new EtcdHostException(
-                how == EtcdStaleData.Adopt ? EtcdError.DataDirectoryForeign : EtcdError.DataDirectoryStale, target.HostName, found.Text)
+                how == EtcdStaleData.Adopt ? EtcdError.DataDirectoryNotAdoptable : EtcdError.DataDirectoryStale, target.HostName, found.Text)
             {
                 Subject = target.Member,
             };
@@ -51,13 +51,13 @@ internal static class StaleData
         if (changes.FirstOrDefault(c => c.Change == EtcdChange.MovedAside) is { Step: MoveAsideStep step } move)
         {
             string data = step.DataDirectory;
-            string script = AsideScript.Functions + "data_aside " + PosixShell.Join(data, step.LogDirectory) + "\n";
+            string script = MoveAsideScript.Functions + "data_aside " + PosixShell.Join(data, step.LogDirectory) + "\n";
             await tools.ApplyAsync([move], MoveAsync, cancellationToken);
 
             async Task MoveAsync()
             {
                 RemoteOutput answer = await session.ChangeAsync("move the data aside", script, MoveTimeout, cancellationToken);
-                _ = answer.ExitCode == AsideScript.InUse
+                _ = answer.ExitCode == MoveAsideScript.InUse
                     ? throw new EtcdHostException(EtcdError.DataDirectoryInUse, session.HostName, data) { Subject = data }
                     : answer.ThrowIfFailed();
             }

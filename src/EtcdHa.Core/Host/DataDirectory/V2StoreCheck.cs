@@ -23,7 +23,7 @@ internal static class V2StoreCheck
     public static string Find(string runner) => $"{runner}{Program} --help > /dev/null\n";
 
     /// <summary>
-    /// Returns a script that runs the check after <see cref="AsideScript.Stop"/>, and installs the new manifest unless v2 data was found.
+    /// Returns a script that runs the check after <see cref="MoveAsideScript.Stop"/>, and installs the new manifest unless v2 data was found.
     /// Prints <c>untold|why</c> if etcdutl fails for another reason.
     /// </summary>
     /// <param name="data">The data directory, which the runner mounts at <c>/restore</c>.</param>

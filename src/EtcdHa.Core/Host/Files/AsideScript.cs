@@ -8,13 +8,13 @@ namespace EtcdHa.Core.Host.Files;
 /// Shell functions that move files aside instead of deleting them, and that check whether etcd still uses a data directory. Each move is a
 /// synced rename on the same file system to a name with a UTC timestamp, and prints <c>moved|from|to</c>.
 /// </summary>
-internal static class AsideScript
+internal static class MoveAsideScript
 {
     /// <summary>The exit code if etcd is using the data.</summary>
     public const int InUse = 78;
 
     /// <summary>The exit code if etcd did not exit in time.</summary>
-    public const int StillRuns = 79;
+    public const int StillRunning = 79;
 
     /// <summary>The shell function <c>aside FROM TO</c>, which renames a path.</summary>
     public const string Aside = """
@@ -32,7 +32,7 @@ internal static class AsideScript
     /// The command that moves an outdated stopped manifest aside, before the active manifest is moved to that path. Requires
     /// <see cref="Functions"/>.
     /// </summary>
-    public static string MakeRoom { get; }
+    public static string ArchiveStoppedManifest { get; }
         = $"aside {PosixShell.Quote(MemberSteps.StoppedManifestPath)} {PosixShell.Quote(MemberSteps.StoppedManifestPath)}.$stamp\n";
 
     /// <summary>
@@ -103,7 +103,7 @@ internal static class AsideScript
             while :; do
                 if runs {{string.Join(' ', etcds.Select(e => $"{e.Id}:{e.StartedAt}"))}} || in_use {{PosixShell.Quote(data)}}; then
                     calm=0
-                    [ "$(uptime)" -lt "$deadline" ] || exit {{StillRuns}}
+                    [ "$(uptime)" -lt "$deadline" ] || exit {{StillRunning}}
                 else
                     calm=$((calm + 1))
                     [ "$calm" -lt {{(isForGood ? 12 : 1)}} ] || break

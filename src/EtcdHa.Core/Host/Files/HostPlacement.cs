@@ -97,7 +97,7 @@ internal static class HostPlacement
     private static IEnumerable<string> PutAll(StagedChange[] files) => files.Length == 0 ? [] :
     [
         "trap '' HUP INT PIPE TERM",
-        .. files.Where(f => f.Change.KeptAs is not null).Select(f => Line("keep", f.Change.Path, f.Change.KeptAs!)),
+        .. files.Where(f => f.Change.BackupPath is not null).Select(f => Line("keep", f.Change.Path, f.Change.BackupPath!)),
         .. files.Select(f => Line($"put {f.Word}", f.Change.Path)),
         Line("sync --", [.. files.Select(f => f.Parent).Distinct()]),
     ];

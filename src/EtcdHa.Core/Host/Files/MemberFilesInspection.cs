@@ -47,21 +47,21 @@ internal sealed class MemberFilesInspection(
         }
     }
 
-    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public static MemberFilesInspection Read(RemoteAnswer answer, IReadOnlyList<string> names)
     {
         string[] keyNames = [.. names.Where(StagedFile.IsKeyPath)];
         string[] certificateNames = [.. names.Except(keyNames, StringComparer.Ordinal)];
-        string[] told = answer.Values("crt");
+        string[] reported = answer.Values("crt");
         string[] keys = answer.Values("pub");
-        bool isWhole = told.Length == certificateNames.Length && keys.Length == keyNames.Length;
-        if (!isWhole || told.Concat(keys.Where(k => k != Unreadable)).Any(text => !Base64.IsValid(text)))
+        bool isComplete = reported.Length == certificateNames.Length && keys.Length == keyNames.Length;
+        if (!isComplete || reported.Concat(keys.Where(k => k != Unreadable)).Any(text => !Base64.IsValid(text)))
         {
             throw answer.Unreadable();
         }
 
         return new MemberFilesInspection(
-            Present(certificateNames, told).ToDictionary(
+            Present(certificateNames, reported).ToDictionary(
                 p => p.Name, p => Encoding.UTF8.GetString(Convert.FromBase64String(p.Text))),
             Present(keyNames, keys).ToDictionary(p => p.Name, p => p.Text),
             answer.Values("found"));

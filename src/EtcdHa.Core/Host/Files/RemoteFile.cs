@@ -8,9 +8,9 @@ namespace EtcdHa.Core.Host.Files;
 /// <param name="ReadAsync">Reads a number of bytes at an offset. Returns fewer bytes at the end of the file.</param>
 internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, CancellationToken, Task<ReadOnlyMemory<byte>>> ReadAsync)
 {
-    private const int PieceLength = 8 << 20;
+    private const int ChunkLength = 8 << 20;
 
-    private static readonly TimeSpan PieceTime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ChunkTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan HashTime = TimeSpan.FromMinutes(10);
 
     /// <summary>Wraps a local file.</summary>
@@ -25,18 +25,18 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
     /// <summary>Opens a file on a host and computes its checksum. The file must no longer be written to.</summary>
     public static async Task<RemoteFile> OfAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
-        RemoteFile file = await WithoutSumAsync(session, path, cancellationToken);
+        RemoteFile file = await WithoutChecksumAsync(session, path, cancellationToken);
         string script = $"sha256sum < {PosixShell.Quote(path)}\n";
         RemoteOutput answer = await session.RunAsync("read the member's data", script, HashTime, cancellationToken, repeatable: true);
         return answer.ThrowIfFailed().Text is { Length: > 64 } sum ? file with { Sha256 = sum[..64] } : throw answer.Answer.Unreadable();
     }
 
     /// <summary>Opens a file on a host for partial reads, without a checksum. <see cref="Sha256"/> is empty.</summary>
-    public static async Task<RemoteFile> WithoutSumAsync(HostSession session, string path, CancellationToken cancellationToken)
+    public static async Task<RemoteFile> WithoutChecksumAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
         string file = PosixShell.Quote(path);
         string script = $"stat -L -c %s -- {file}\n";
-        RemoteOutput answer = await session.RunAsync("read the member's data", script, PieceTime, cancellationToken, repeatable: true);
+        RemoteOutput answer = await session.RunAsync("read the member's data", script, ChunkTimeout, cancellationToken, repeatable: true);
         return long.TryParse(answer.ThrowIfFailed().Text, NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out long length)
             ? new(length, "", ReadAsync)
             : throw answer.Answer.Unreadable();
@@ -53,10 +53,10 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
     /// <param name="progress">Called with the number of bytes transferred so far.</param>
     public async Task DownloadAsync(Stream file, Action<long> progress, CancellationToken cancellationToken)
     {
-        for (long offset = 0; offset < Length; offset += PieceLength)
+        for (long offset = 0; offset < Length; offset += ChunkLength)
         {
             progress(offset);
-            await file.WriteAsync(await ReadAsync(offset, PieceLength, cancellationToken), cancellationToken);
+            await file.WriteAsync(await ReadAsync(offset, ChunkLength, cancellationToken), cancellationToken);
         }
     }
 
@@ -65,9 +65,9 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
     /// <param name="progress">Called with the number of bytes transferred so far.</param>
     public async Task UploadAsync(HostSession session, string path, Action<long>? progress, CancellationToken cancellationToken)
     {
-        for (long offset = 0; offset < Length; offset += PieceLength)
+        for (long offset = 0; offset < Length; offset += ChunkLength)
         {
-            ReadOnlyMemory<byte> piece = await ReadAsync(offset, PieceLength, cancellationToken);
+            ReadOnlyMemory<byte> piece = await ReadAsync(offset, ChunkLength, cancellationToken);
 
             // Avoid the `input` function: a shell reads lines byte by byte, which is slower than the transfer itself.
             string append = string.Create(CultureInfo.InvariantCulture, $"""
@@ -76,7 +76,7 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
 
                 """).ReplaceLineEndings("\n");
             RemoteOutput answer = await session.RunAsync(
-                "upload the snapshot", append, PieceTime, cancellationToken, repeatable: true, piece);
+                "upload the snapshot", append, ChunkTimeout, cancellationToken, repeatable: true, piece);
             answer.ThrowIfNotWritten();
             progress?.Invoke(offset + piece.Length);
         }

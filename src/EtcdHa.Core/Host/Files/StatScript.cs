@@ -67,7 +67,7 @@ internal static class StatScript
         + string.Concat(units.Select(unit => $"unit {PosixShell.Quote(unit)}\n"));
 
     /// <summary>Parses the output of <see cref="Script"/>.</summary>
-    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>: the output does not have the expected format.</exception>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output does not have the expected format.</exception>
     public static HostState Read(RemoteAnswer answer, IReadOnlyList<string> paths, IReadOnlyList<string> units)
     {
         string[][] lines = [.. answer.Text.Split('\n').Select(line => line.Split(RemoteAnswer.Separator))];
@@ -85,7 +85,7 @@ internal static class StatScript
             : throw answer.Unreadable();
     }
 
-    /// <exception cref="EtcdHostException"><c>HostAnswerUnreadable</c>: the output has no unit line.</exception>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output has no unit line.</exception>
     public static UnitState ReadUnitLine(RemoteAnswer answer)
         => answer.Text.Split('\n').Select(line => line.Split(RemoteAnswer.Separator)).FirstOrDefault(IsUnit) is { } fields
             ? ReadUnit(fields)

@@ -123,17 +123,17 @@ internal static class ImagePuller
             ? KubeadmImages.All(topology).First(i => i.Repository.EndsWith("/pause", StringComparison.Ordinal)).Image
             : null);
 
-    /// <exception cref="EtcdHostException"><c>ImageToolMissing</c>, and the errors of <see cref="KubeletChoice.RuntimeFor"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>ImageToolNotFound</c>, and the errors of <see cref="KubeletSettingsResolver.RuntimeFor"/>.</exception>
     public static (ImageTool Tool, ObservedRuntime? Runtime) Choose(MemberTarget target, KubeletFacts facts, List<string> warnings)
     {
         string? endpoint = target.Kubelet.ContainerRuntimeEndpoint;
         KubeletRelease? release = KubeletRelease.Read(facts.Version) ?? KubeletRelease.Read(target.Topology.KubernetesVersion);
-        ObservedRuntime? runtime = KubeletChoice.RuntimeFor(target.HostName, endpoint, release, facts.Runtimes, warnings);
+        ObservedRuntime? runtime = KubeletSettingsResolver.RuntimeFor(target.HostName, endpoint, release, facts.Runtimes, warnings);
         ImageTool tool = ImageTool.Choose(runtime?.Runtime, endpoint ?? EndpointOf(runtime), facts.ImageTools)
             ?? throw new EtcdHostException(
-                EtcdError.ImageToolMissing, target.HostName, string.Join(", ", ImageTool.Names))
+                EtcdError.ImageToolNotFound, target.HostName, string.Join(", ", ImageTool.Names))
             { Subject = target.Member };
-        if (runtime is not null && !tool.Serves(runtime.Runtime))
+        if (runtime is not null && !tool.SharesStoreWith(runtime.Runtime))
         {
             warnings.Add($"{tool.Name} does not share its image store with {runtime}, so the kubelet may pull the image again.");
         }

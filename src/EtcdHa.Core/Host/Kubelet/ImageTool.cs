@@ -4,15 +4,15 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>A command-line tool that pulls images, and its shell commands.</summary>
-/// <param name="Look">The command that prints details of <c>$image</c>, including its ID or digest. It prints nothing or fails if the image
+/// <param name="Inspect">The command that prints details of <c>$image</c>, including its ID or digest. It prints nothing or fails if the image
 /// is absent.</param>
 /// <param name="Pull">The command that pulls <c>$image</c>. ctr reads the registry's mirrors from the directory <c>$hosts</c>.</param>
 /// <param name="Run">The command prefix that runs a program from <c>$image</c>, without a network and with <c>$folder</c> mounted at
 /// <c>/restore</c>; null if the tool can only run pods.</param>
-internal sealed partial record ImageTool(string Name, string Look, string Pull, string? Run)
+internal sealed partial record ImageTool(string Name, string Inspect, string Pull, string? Run)
 {
     /// <summary>The command that prints the result of <see cref="QueryScript"/> as one line: <c>image|…</c>.</summary>
-    public const string TellFound = """
+    public const string PrintFound = """
         printf 'image|%s\n' "$(printf '%s' "$found" | tr '\n' ' ')"
 
         """;
@@ -33,7 +33,7 @@ internal sealed partial record ImageTool(string Name, string Look, string Pull, 
     }
 
     /// <summary>Checks whether this tool uses the same image store as a container runtime.</summary>
-    public bool Serves(EtcdContainerRuntime runtime) => Preference(runtime).Contains(Name);
+    public bool SharesStoreWith(EtcdContainerRuntime runtime) => Preference(runtime).Contains(Name);
 
     /// <summary>Whether the tool is ctr, which bypasses the CRI and therefore ignores containerd's registry settings.</summary>
     public bool IgnoresRuntimeSettings => Name == "ctr";
@@ -52,13 +52,13 @@ internal sealed partial record ImageTool(string Name, string Look, string Pull, 
     /// </summary>
     public string QueryScript(string image) => $$"""
         image={{PosixShell.Quote(image)}}
-        look() { {{Look}}; }
+        look() { {{Inspect}}; }
         found=$(look 2>/dev/null) || found=
 
         """.ReplaceLineEndings("\n");
 
     /// <summary>Returns a query for an image's details. The result is empty if the image is absent.</summary>
-    public HostQuery<string> Query(string image) => new(QueryScript(image) + TellFound, answer => answer.Value("image")?.Trim() ?? "");
+    public HostQuery<string> Query(string image) => new(QueryScript(image) + PrintFound, answer => answer.Value("image")?.Trim() ?? "");
 
     /// <summary>Returns the <c>sha256:…</c> ID or digest in a tool's output; null if there is none.</summary>
     public static string? DigestIn(string text) => Digest().Match(text) is { Success: true } digest ? digest.Value : null;

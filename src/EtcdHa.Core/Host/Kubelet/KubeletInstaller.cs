@@ -23,7 +23,7 @@ internal static class KubeletInstaller
     /// </summary>
     /// <exception cref="EtcdHostException">
     /// The errors of <see cref="Query"/>: nothing was changed. <c>KubeletNotRunning</c>: the kubelet did not start; the message ends with
-    /// its journal. <c>KubeletIgnoresDropIn</c>: the kubelet is running without the new configuration.
+    /// its journal. <c>KubeletDropInOverridden</c>: the kubelet is running without the new configuration.
     /// </exception>
     public static async Task<EtcdKubeletService> InstallAsync(
         HostSession session, MemberTarget target, KubeletOptions options, StepTools tools, CancellationToken cancellationToken)
@@ -49,7 +49,7 @@ internal static class KubeletInstaller
                     {
                         string dropIn = options.DropInPath;
                         throw new EtcdHostException(
-                            EtcdError.KubeletIgnoresDropIn, target.HostName, dropIn, missing)
+                            EtcdError.KubeletDropInOverridden, target.HostName, dropIn, missing)
                         { Subject = target.Member };
                     }
                 },
@@ -87,7 +87,7 @@ internal static class KubeletInstaller
     /// options.</exception>
     public static HostQuery<KubeletDecision> Query(MemberTarget target, KubeletOptions options)
     {
-        return new(KubeletLeftovers.Look(options), Decide)
+        return new(KubeletCustomSettings.QueryScript(options), Decide)
         {
             Steps = MemberSteps.KubeletService(options, EveryFile),
             Needs = [KubeletFacts.Query],
@@ -97,7 +97,7 @@ internal static class KubeletInstaller
         {
             UnitState unit = answer.State.Units[MemberSteps.KubeletUnit];
             KubeletFacts facts = answer.Of(KubeletFacts.Query);
-            if (Unfit(unit, facts.Version) is { } id)
+            if (UnusableReason(unit, facts.Version) is { } id)
             {
                 throw new EtcdHostException(id, target.HostName) { Subject = target.Member };
             }
@@ -112,21 +112,21 @@ internal static class KubeletInstaller
                 throw error;
             }
 
-            KubeletSettings settings = KubeletChoice.Decide(
+            KubeletSettings settings = KubeletSettingsResolver.Decide(
                 target.HostName, options, facts.Version, target.Topology.KubernetesVersion, facts.Runtimes) with
             { Program = facts.Program ?? KubeletSettings.GuideProgram };
             List<string> warnings = [.. settings.Warnings];
-            IReadOnlyList<StepChange> changes = KubeletLeftovers.Keep(
+            IReadOnlyList<StepChange> changes = KubeletCustomSettings.Keep(
                 StepComparer.Compare(MemberSteps.KubeletService(options, settings), answer.State), answer, options, settings, warnings);
-            return new(settings with { Warnings = warnings }, facts.Version is { Length: > 0 } told ? told : null, unit, changes);
+            return new(settings with { Warnings = warnings }, facts.Version is { Length: > 0 } reported ? reported : null, unit, changes);
         }
     }
 
     /// <summary>Returns the error ID for a host whose kubelet is missing or masked; null if the kubelet can be configured.</summary>
-    public static EtcdError? Unfit(UnitState unit, string? version)
-        => unit.LoadState == "not-found" ? EtcdError.KubeletMissing
+    public static EtcdError? UnusableReason(UnitState unit, string? version)
+        => unit.LoadState == "not-found" ? EtcdError.KubeletServiceNotFound
             : unit.LoadState == "masked" ? EtcdError.KubeletMasked
-            : version is null ? EtcdError.KubeletProgramMissing
+            : version is null ? EtcdError.KubeletBinaryNotFound
             : null;
 
     private static async Task<UnitState> RestartAsync(
@@ -136,7 +136,7 @@ internal static class KubeletInstaller
         string script = UnitRestart.Script(MemberSteps.KubeletUnit, unit.UnitFileState == "enabled", tools.EtcdVerifiesKubelet);
         RemoteOutput restarted = await session.ChangeAsync("restart the kubelet", script, limit, cancellationToken);
         restarted.ThrowIfFailed();
-        tools.OnlyWaits?.Invoke();
+        tools.OnWaiting?.Invoke();
         script = UnitRestart.WaitScript(MemberSteps.KubeletUnit, wait, restarted.Answer);
         RemoteOutput answer = await session.RunAsync("wait for the kubelet", script, limit, cancellationToken, repeatable: true);
         if (answer.ExitCode == UnitRestart.NotRunning)

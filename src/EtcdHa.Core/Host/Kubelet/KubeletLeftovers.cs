@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// Handles custom kubelet settings in files that will be replaced or no longer used. It warns about the settings that are lost, and keeps
 /// each replaced file under another name.
 /// </summary>
-internal static class KubeletLeftovers
+internal static class KubeletCustomSettings
 {
     private const string Script = """
         for file in "$@"; do
@@ -18,7 +18,7 @@ internal static class KubeletLeftovers
 
         """;
 
-    public static string Look(KubeletOptions options) => $"set -- {PosixShell.Join(Paths(options))}\n{Script}";
+    public static string QueryScript(KubeletOptions options) => $"set -- {PosixShell.Join(Paths(options))}\n{Script}";
 
     /// <summary>Marks the replaced files that have custom settings, so that a backup is kept. Does not change the host.</summary>
     /// <param name="warnings">Receives warnings that name the lost settings.</param>
@@ -34,7 +34,7 @@ internal static class KubeletLeftovers
 
         StepChange Kept(StepChange change)
         {
-            if (change is not { Step: FileStep, Change: EtcdChange.Updated, HasOtherBytes: true }
+            if (change is not { Step: FileStep, Change: EtcdChange.Updated, ChangesContent: true }
                 || !texts.TryGetValue(change.Path, out string? old))
             {
                 return change;
@@ -51,13 +51,13 @@ internal static class KubeletLeftovers
             // *.conf.
             string kept = $"{change.Path}.{answer.State.Paths[change.Path].Sha256[..8]}";
             return Tell(change.Path, old, $"the old file is kept as {kept}")
-                ? change with { KeptAs = kept, Reason = $"{change.Reason}; the old file is kept as {kept}" }
+                ? change with { BackupPath = kept, Reason = $"{change.Reason}; the old file is kept as {kept}" }
                 : change;
         }
 
         bool Tell(string path, string text, string where)
         {
-            string lost = string.Join(", ", KubeletFiles.Lost(text, options, settings));
+            string lost = string.Join(", ", KubeletFiles.DroppedSettings(text, options, settings));
             if (lost.Length > 0)
             {
                 warnings.Add($"{path} sets {lost}, which the kubelet will no longer use; {where}. "

@@ -23,7 +23,7 @@ internal static partial class KubeletRequirements
         if (facts.CgroupVersion == "v1" && release >= KubeletRelease.WithoutCgroupV1
             && !KubeletConfiguration.TurnsOff(options.Setting, "failCgroupV1"))
         {
-            yield return (EtcdHostCheckKind.CgroupVersion, Error(EtcdError.CgroupV1Refused, release));
+            yield return (EtcdHostCheckKind.CgroupVersion, Error(EtcdError.CgroupV1Unsupported, release));
         }
 
         EtcdHostException Error(EtcdError id, params object?[] arguments)

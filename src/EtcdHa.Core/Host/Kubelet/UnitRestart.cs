@@ -37,9 +37,9 @@ internal static class UnitRestart
     private static string Wait => PosixShell.Uptime + ShellScript.Load("kubelet-wait.sh");
 
     /// <param name="isEnabled">Whether the unit is already known to be enabled.</param>
-    /// <param name="isProvenLater">See <see cref="StepTools.EtcdVerifiesKubelet"/>.</param>
-    public static string Script(string unit, bool isEnabled, bool isProvenLater)
-        => $"name={PosixShell.Quote(unit)} enabled={(isEnabled ? 1 : 0)} later={(isProvenLater ? 1 : 0)}\n" + Listening + Restart;
+    /// <param name="isVerifiedLater">See <see cref="StepTools.EtcdVerifiesKubelet"/>.</param>
+    public static string Script(string unit, bool isEnabled, bool isVerifiedLater)
+        => $"name={PosixShell.Quote(unit)} enabled={(isEnabled ? 1 : 0)} later={(isVerifiedLater ? 1 : 0)}\n" + Listening + Restart;
 
     /// <summary>
     /// Returns the script that waits for the kubelet. It is read-only, so other changes to the host can run at the same time.

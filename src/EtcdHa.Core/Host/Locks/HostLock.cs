@@ -27,24 +27,24 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     /// <summary>
     /// Records the host's change counter from a response. Only the first value is kept, because decisions may rely on that response.
     /// </summary>
-    public void Saw(RemoteAnswer facts) => _seen ??= facts.Value("changes");
+    public void RecordChangeCounter(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
     /// <summary>Acquires the lock, or confirms that this run still holds it.</summary>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>, <c>HostLockLost</c>, <c>HostStepRuns</c>.</exception>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>, <c>HostLockLost</c>, <c>HostStepStillRunning</c>.</exception>
     public async Task<RemoteOutput> AcquireAsync(CancellationToken cancellationToken)
         => (await RunAsync(new RemoteScript("acquire the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
 
     /// <param name="stages">The directories in which the script creates temporary files.</param>
-    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedMeanwhile, HostStepRuns: nothing was changed.</exception>
+    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: nothing was changed.</exception>
     public Task<RemoteOutput> ChangeAsync(RemoteScript script, IEnumerable<string> stages, CancellationToken cancellationToken)
-        => RunAsync(script with { Text = HostLockScript.Around(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
+        => RunAsync(script with { Text = HostLockScript.Wrap(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
     /// <summary>
     /// Acquires the lock in order to report and clean up an interrupted run. This is needed when the current run has nothing to change,
     /// because normally the first change does both.
     /// </summary>
     /// <param name="openRun">The ID of the run that was unfinished when the host was inspected.</param>
-    public async Task EndEarlierRunAsync(string openRun, CancellationToken cancellationToken)
+    public async Task CleanUpInterruptedRunAsync(string openRun, CancellationToken cancellationToken)
     {
         if (!_isHeld && openRun != run.Identity.RunId)
         {
@@ -98,7 +98,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             _isHeld = true;
             if (_heartbeat.IsCompleted)
             {
-                _heartbeat = BeatAsync(_ending.Token);
+                _heartbeat = HeartbeatAsync(_ending.Token);
             }
 
             if (RunJournalReader.Earlier(output.Answer) is { } earlier)
@@ -124,14 +124,14 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     // marker.
     private static RemoteOutput? OwnOutput(RemoteOutput output)
     {
-        ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.Begun + "\n");
+        ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.StartMarker + "\n");
         ReadOnlySpan<byte> all = output.Output.Span;
-        int start = all.StartsWith(line) ? 0 : all.IndexOf(Encoding.ASCII.GetBytes("\n" + HostLockScript.Begun + "\n")) + 1;
+        int start = all.StartsWith(line) ? 0 : all.IndexOf(Encoding.ASCII.GetBytes("\n" + HostLockScript.StartMarker + "\n")) + 1;
         return start == 0 && !all.StartsWith(line) ? null : output with { Output = output.Output[(start + line.Length)..] };
     }
 
     // A failed heartbeat is not an error. The next change checks whether the lock is still held.
-    private async Task BeatAsync(CancellationToken cancellationToken)
+    private async Task HeartbeatAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(run.Times.Heartbeat);
         while (await timer.WaitForNextTickAsync(cancellationToken))
@@ -139,7 +139,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             try
             {
                 // A heartbeat in progress is not canceled, because stopping its script must not overlap with the release.
-                await shell().RunAsync(Script("renew the lock", HostLockScript.Beat(run)), CancellationToken.None);
+                await shell().RunAsync(Script("renew the lock", HostLockScript.Heartbeat(run)), CancellationToken.None);
             }
             catch (EtcdSudoException e)
             {

@@ -21,25 +21,25 @@ internal static class HostLockScript
     public const int ChangedMeanwhile = 92;
 
     /// <summary>The exit code if a step of an earlier run is still running.</summary>
-    public const int StepRuns = 93;
+    public const int StepRunning = 93;
 
     /// <summary>The exit code if the host has no flock command.</summary>
     public const int NoFlock = 94;
 
     /// <summary>The marker line that precedes the wrapped script's own output.</summary>
-    public const string Begun = "begun|";
+    public const string StartMarker = "begun|";
 
     /// <summary>
     /// The script that is added to every host query. It prints the host's change counter and the ID of any unfinished run.
     /// </summary>
-    public const string Look = Changes + """
+    public const string ChangeCounterQuery = Changes + """
         changes; printf 'changes|%s\n' "$changes"
         ! [ -f /var/lib/etcdha/run ] || printf 'open|%s\n' "$(sed -n 's/^run|//p' /var/lib/etcdha/run)"
 
         """;
 
     /// <summary>The read-only script that prints the lock and every run in the journal, newest last.</summary>
-    public static string Tell => Functions + """
+    public static string ReadJournal => Functions + """
         now
         [ ! -e /run/etcdha/step ] || flock -n /run/etcdha/step true || busy=1
         tell_holder
@@ -73,7 +73,7 @@ internal static class HostLockScript
 
     /// <summary>Returns a script that only acquires the lock, or confirms that this run holds it.</summary>
     public static string Acquire(HostRun run, bool isHeld)
-        => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{Begun}'\n";
+        => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{StartMarker}'\n";
 
     /// <summary>
     /// Wraps a script that changes the host, so that it runs under the lock and its start and end are recorded in the journal.
@@ -81,7 +81,7 @@ internal static class HostLockScript
     /// <param name="isHeld">Whether this run has already acquired the lock. If so, the script fails unless the run still holds it.</param>
     /// <param name="seen">The host's change counter when this run inspected the host; null to skip that check.</param>
     /// <param name="stages">The directories in which a power failure could leave the script's temporary files.</param>
-    public static string Around(HostRun run, bool isHeld, string? seen, string step, IEnumerable<string> stages, string text)
+    public static string Wrap(HostRun run, bool isHeld, string? seen, string step, IEnumerable<string> stages, string text)
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
 
@@ -89,7 +89,7 @@ internal static class HostLockScript
         return Variables(run, isHeld, seen) + Functions + Begin + $$"""
             count
             { [ -f "$journal" ] || who; {{string.Concat(staged)}}printf 'step|%s|%s\n' "$clock" {{Quote(step)}}; } | write_journal
-            echo '{{Begun}}'
+            echo '{{StartMarker}}'
             trap : HUP INT PIPE TERM
             set +e
             (
@@ -100,7 +100,7 @@ internal static class HostLockScript
     }
 
     /// <summary>Returns the heartbeat script, which renews the lock.</summary>
-    public static string Beat(HostRun run) => Variables(run, true, null) + Functions + """
+    public static string Heartbeat(HostRun run) => Variables(run, true, null) + Functions + """
         open_mutex
         [ "$(field "$lock" run)" = "$run" ] || exit 91
         now

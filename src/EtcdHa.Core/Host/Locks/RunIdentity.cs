@@ -16,15 +16,15 @@ internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, st
     public static RunIdentity OfThisProcess(string command, DateTimeOffset now) => new(
         now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z-'", CultureInfo.InvariantCulture)
             + Convert.ToHexString(RandomNumberGenerator.GetBytes(4)).ToLowerInvariant(),
-        Plain($"{Environment.UserName}@{Environment.MachineName}"),
+        Sanitize($"{Environment.UserName}@{Environment.MachineName}"),
         Environment.ProcessId,
-        Plain(command),
+        Sanitize(command),
         "",
         "");
 
     public RunIdentity On(EtcdTopology topology, string planHash = "")
-        => this with { Cluster = Plain(string.Join(',', topology.Members.Select(m => m.Name))), PlanHash = Plain(planHash) };
+        => this with { Cluster = Sanitize(string.Join(',', topology.Members.Select(m => m.Name))), PlanHash = Sanitize(planHash) };
 
     // Replace '|' and control characters, because journal lines use '|' as the field separator.
-    private static string Plain(string text) => new([.. text.Select(c => char.IsControl(c) || c == '|' ? '_' : c).Take(200)]);
+    private static string Sanitize(string text) => new([.. text.Select(c => char.IsControl(c) || c == '|' ? '_' : c).Take(200)]);
 }

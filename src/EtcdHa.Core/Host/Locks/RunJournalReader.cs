@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Host.Locks;
 internal static class RunJournalReader
 {
     /// <summary>Returns every run on a host, newest first. The lock holder is included even if it is not in the journal.</summary>
-    /// <param name="answer">The output of <see cref="HostLockScript.Tell"/>.</param>
+    /// <param name="answer">The output of <see cref="HostLockScript.ReadJournal"/>.</param>
     public static IReadOnlyList<EtcdRunJournal> ReadAll(RemoteAnswer answer)
     {
         EtcdRunJournal? holder = Holder(answer);

@@ -13,15 +13,15 @@ internal static class RunText
     {
         string host = output.Host;
         EtcdRunJournal? holder = RunJournalReader.Holder(output.Answer);
-        string lost = holder is null ? "the host was rebooted, or the lock was broken" : $"{Who(holder)} took over the lock";
+        string lost = holder is null ? "the host was rebooted, or the lock was broken" : $"{Describe(holder)} took over the lock";
         return output.ExitCode switch
         {
             HostLockScript.Locked when holder is not null => Locked(holder),
             HostLockScript.Lost => new EtcdLockException(EtcdError.HostLockLost, host, lost) { Subject = host, Holder = holder },
-            HostLockScript.ChangedMeanwhile => new EtcdLockException(EtcdError.HostChangedMeanwhile, host) { Subject = host },
-            HostLockScript.Locked or HostLockScript.StepRuns => new EtcdLockException(EtcdError.HostStepRuns, host) { Subject = host },
+            HostLockScript.ChangedMeanwhile => new EtcdLockException(EtcdError.HostChangedConcurrently, host) { Subject = host },
+            HostLockScript.Locked or HostLockScript.StepRunning => new EtcdLockException(EtcdError.HostStepStillRunning, host) { Subject = host },
             HostLockScript.NoFlock
-                => new EtcdHostException(EtcdError.RemoteToolMissing, host, "flock (package util-linux)") { Subject = host },
+                => new EtcdHostException(EtcdError.RemoteToolNotFound, host, "flock (package util-linux)") { Subject = host },
             _ => null,
         };
     }
@@ -29,7 +29,7 @@ internal static class RunText
     public static EtcdLockException Locked(EtcdRunJournal holder) => new(
         EtcdError.HostLocked,
         holder.HostName,
-        Who(holder),
+        Describe(holder),
         Time(holder.LastHeartbeat),
         holder.IsStepRunning ? "once the step that is still running on the host has finished" : "at " + Time(holder.ExpiresAt))
     {
@@ -43,12 +43,12 @@ internal static class RunText
         string where = run.StepInFlight is { } step
             ? $"in the step '{step.Action}'{(run.HostName is null ? $" on {step.HostName}" : "")} that started at {Time(step.StartedAt)}"
             : "between two steps";
-        return $"{run.HostName ?? run.StagingPath}: an earlier run {how}, {where}: {Who(run)}. "
+        return $"{run.HostName ?? run.StagingPath}: an earlier run {how}, {where}: {Describe(run)}. "
             + "This run cleans up its temporary files and continues from there.";
     }
 
     /// <summary>Describes a run by its owner, process, command and start time.</summary>
-    public static string Who(EtcdRunJournal run) => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
+    public static string Describe(EtcdRunJournal run) => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
 
     private static string Time(DateTimeOffset? time)
         => time?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture) ?? "an unknown time";

@@ -47,7 +47,7 @@ internal static class EtcdFlagNaming
 
     private static IEnumerable<EtcdNameValue> Names(EtcdNameValue argument, Version etcd, EtcdNameValue[] beside)
     {
-        bool Knows(string flag) => EtcdFlags.Find(flag)?.Holds(etcd) == true;
+        bool Knows(string flag) => EtcdFlags.Find(flag)?.Includes(etcd) == true;
         string other = argument.Name.StartsWith(EtcdFlagConflicts.OldPrefix, StringComparison.Ordinal)
             ? argument.Name[EtcdFlagConflicts.OldPrefix.Length..]
             : EtcdFlagConflicts.OldPrefix + argument.Name;

@@ -83,7 +83,7 @@ internal static class EtcdFlags
 
     /// <summary>The flags that no version has removed, each with the version that added it.</summary>
     public static IEnumerable<(string Name, Version Since)> Current { get; } =
-        [.. Spans.Where(s => s.Value.GoneIn is null).OrderBy(s => s.Key, StringComparer.Ordinal).Select(s => (s.Key, s.Value.Since[0]))];
+        [.. Spans.Where(s => s.Value.RemovedIn is null).OrderBy(s => s.Key, StringComparer.Ordinal).Select(s => (s.Key, s.Value.Since[0]))];
 
     /// <summary>Returns the etcd versions that support a flag, or null if the flag is unknown.</summary>
     public static EtcdVersionSpan? Find(string flag) => Spans.GetValueOrDefault(flag);

@@ -35,7 +35,7 @@ internal static class EtcdUpgrade
     /// <param name="desired">The desired version, with the same or a newer minor version.</param>
     public static IReadOnlyList<Version> Path(Version oldest, Version desired)
     {
-        List<Version> way = [];
+        List<Version> path = [];
         Version at = oldest;
         for (int minor = oldest.Minor + 1; minor <= desired.Minor; minor++)
         {
@@ -43,11 +43,11 @@ internal static class EtcdUpgrade
             if (at < needed)
             {
                 Version? installed = KubernetesReleases.NewestEtcd(needed.Minor);
-                way.Add(at = installed > needed ? installed : needed);
+                path.Add(at = installed > needed ? installed : needed);
             }
         }
 
-        return [.. way, desired];
+        return [.. path, desired];
     }
 
     /// <summary>

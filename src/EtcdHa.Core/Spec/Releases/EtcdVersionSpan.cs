@@ -2,20 +2,20 @@ namespace EtcdHa.Core.Spec.Releases;
 
 /// <param name="Since">The versions that added the feature, in ascending order: one for each minor version that received it. All later
 /// minor versions have the feature.</param>
-/// <param name="GoneIn">The version that removed the feature, or null if it was not removed.</param>
-internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? GoneIn)
+/// <param name="RemovedIn">The version that removed the feature, or null if it was not removed.</param>
+internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? RemovedIn)
 {
     /// <param name="since">Versions separated by spaces.</param>
     public static EtcdVersionSpan Of(string since, string? goneIn) =>
         new([.. since.Split(' ').Select(Version.Parse)], goneIn is null ? null : Version.Parse(goneIn));
 
-    public bool Holds(Version etcd)
+    public bool Includes(Version etcd)
     {
         Version? first = Since.FirstOrDefault(s => (s.Major, s.Minor) == (etcd.Major, etcd.Minor));
-        return etcd >= (first ?? Since[^1]) && (GoneIn is null || etcd < GoneIn);
+        return etcd >= (first ?? Since[^1]) && (RemovedIn is null || etcd < RemovedIn);
     }
 
     /// <summary>Returns a fragment for messages, such as <c>etcd added in 3.4.11 and removed in 3.7.0</c>.</summary>
     public override string ToString() =>
-        $"etcd added in {string.Join(" and ", Since)}{(GoneIn is null ? "" : $" and removed in {GoneIn}")}";
+        $"etcd added in {string.Join(" and ", Since)}{(RemovedIn is null ? "" : $" and removed in {RemovedIn}")}";
 }

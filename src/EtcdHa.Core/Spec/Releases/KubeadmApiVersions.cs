@@ -23,7 +23,7 @@ internal static class KubeadmApiVersions
     /// <summary>Rejects an API version that this kubeadm release does not support.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubeadmApiVersionUnknown</c>, <c>KubeadmApiVersionTooOld</c>,
     /// <c>KubeadmApiVersionTooNew</c>.</exception>
-    public static void RequireReadable(string api, KubernetesRelease release)
+    public static void RequireSupported(string api, KubernetesRelease release)
     {
         string readable = string.Join(" or ", release.ApiVersions.Reverse());
         if (!All.Contains(api))
@@ -42,7 +42,7 @@ internal static class KubeadmApiVersions
     }
 
     /// <summary>Returns the API version to write to a topology file, or null if the topology uses the default API version.</summary>
-    internal static string? Differing(EtcdTopology topology)
+    internal static string? NonDefault(EtcdTopology topology)
     {
         KubernetesRelease? release = KubernetesVersion.TryParse(topology.KubernetesVersion, out KubernetesVersion version)
             ? KubernetesReleases.All.FirstOrDefault(r => version.Major == 1 && r.Minor == version.Minor)
@@ -56,7 +56,7 @@ internal static class KubeadmApiVersions
     internal static void Check(EtcdTopology topology, KubernetesRelease release)
     {
         string api = Of(topology);
-        RequireReadable(api, release);
+        RequireSupported(api, release);
         if (api == WithLists)
         {
             return;
@@ -77,7 +77,7 @@ internal static class KubeadmApiVersions
         ];
         if (desired.FirstOrDefault(w => w.IsWanted) is { IsWanted: true } first)
         {
-            throw new EtcdTopologyException(EtcdError.KubeadmApiVersionCannotSay, api, first.What, WithLists, first.Instead);
+            throw new EtcdTopologyException(EtcdError.KubeadmApiFieldUnsupported, api, first.What, WithLists, first.Instead);
         }
     }
 }

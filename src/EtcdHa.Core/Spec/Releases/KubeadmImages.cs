@@ -18,7 +18,7 @@ internal static class KubeadmImages
     /// <param name="imageRepository">The cluster's image repository, or null for kubeadm's default.</param>
     /// <param name="kubeadm">The version of kubeadm itself, or null to use the topology's Kubernetes version.</param>
     /// <exception cref="EtcdTopologyException">A version is invalid or unknown.</exception>
-    public static ImmutableArray<EtcdContainerImage> All(
+    public static ImmutableArray<EtcdImageReference> All(
         EtcdTopology topology, string? imageRepository = null, KubernetesVersion? kubeadm = null)
     {
         var version = KubernetesVersion.Parse(topology.KubernetesVersion);
@@ -27,16 +27,16 @@ internal static class KubeadmImages
         string defaultRepository = release.ImageRepository(program.Patch);
         string repository = imageRepository ?? defaultRepository;
         bool isInFolder = release.Minor >= CoreDnsInFolderFrom && repository == defaultRepository;
-        EtcdContainerImage Image(string name, string tag) => new()
+        EtcdImageReference Image(string name, string tag) => new()
         {
             Repository = $"{repository}/{name}",
             Tag = tag,
             KubernetesVersion = version.ToString(),
         };
 
-        EtcdContainerImage coreDns = Image(isInFolder ? "coredns/coredns" : "coredns", release.CoreDnsTags.At(program.Patch));
-        EtcdContainerImage pause = Image("pause", release.PauseTag);
-        EtcdContainerImage etcd =
+        EtcdImageReference coreDns = Image(isInFolder ? "coredns/coredns" : "coredns", release.CoreDnsTags.At(program.Patch));
+        EtcdImageReference pause = Image("pause", release.PauseTag);
+        EtcdImageReference etcd =
             Etcd(topology with { ImageTag = topology.ImageTag ?? KubernetesReleases.EtcdTag(version, program) }, repository);
         string[] components = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
         return
@@ -46,11 +46,11 @@ internal static class KubeadmImages
         ];
     }
 
-    public static bool IsEtcd(EtcdContainerImage image) => image.Repository.EndsWith("/etcd", StringComparison.Ordinal);
+    public static bool IsEtcd(EtcdImageReference image) => image.Repository.EndsWith("/etcd", StringComparison.Ordinal);
 
     /// <param name="imageRepository">The cluster's image repository, or null for kubeadm's default.</param>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
-    public static EtcdContainerImage Etcd(EtcdTopology topology, string? imageRepository = null)
+    public static EtcdImageReference Etcd(EtcdTopology topology, string? imageRepository = null)
     {
         string tag = EtcdImage.TagOf(topology);
         return new()

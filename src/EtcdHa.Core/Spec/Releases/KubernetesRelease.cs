@@ -39,7 +39,7 @@ internal sealed record KubernetesRelease
     public required EtcdFlagNames FlagNames { get; init; }
 
     /// <summary>Whether kubeadm supports <c>encryptionAlgorithm: ECDSA-P384</c> (1.34 and newer).</summary>
-    public required bool KnowsEcdsaP384 { get; init; }
+    public required bool SupportsEcdsaP384 { get; init; }
 
     /// <summary>The manifest shapes, each with the first patch release that uses it.</summary>
     internal ImmutableArray<(int FromPatch, EtcdManifestShape Shape)> Shapes { get; init; } = [];

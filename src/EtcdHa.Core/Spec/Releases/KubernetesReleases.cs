@@ -72,14 +72,14 @@ internal static class KubernetesReleases
 
     /// <param name="imageTag">The etcd image tag, if specified. With a tag, a minor version newer than the table is treated like the newest
     /// known version. Topology validation warns about this.</param>
-    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnknown</c>: the version is not in the table, so its etcd image is
+    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>: the version is not in the table, so its etcd image is
     /// unknown.</exception>
     public static KubernetesRelease Find(KubernetesVersion version, string? imageTag = null) =>
         All.FirstOrDefault(r => version.Major == 1 && r.Minor == version.Minor)
             ?? (imageTag is not null && version.Major == 1 && version.Minor > All[^1].Minor ? All[^1] with { Minor = version.Minor } : null)
-            ?? throw new EtcdTopologyException(EtcdError.KubernetesVersionUnknown, version, Known) { Subject = version.ToString() };
+            ?? throw new EtcdTopologyException(EtcdError.KubernetesVersionUnsupported, version, Known) { Subject = version.ToString() };
 
-    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c> or <c>KubernetesVersionUnknown</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c> or <c>KubernetesVersionUnsupported</c>.</exception>
     public static KubernetesRelease Of(EtcdTopology topology)
         => Find(KubernetesVersion.Parse(topology.KubernetesVersion), topology.ImageTag);
 
@@ -88,7 +88,7 @@ internal static class KubernetesReleases
     /// (constants.SupportedEtcdVersion), so the Kubernetes patch release does not matter. A minor version newer than kubeadm gets the tag
     /// for kubeadm's own version.
     /// </summary>
-    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnknown</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>.</exception>
     internal static string EtcdTag(KubernetesVersion kubernetes, KubernetesVersion kubeadm)
     {
         KubernetesRelease release = Find(kubeadm);
@@ -153,6 +153,6 @@ internal static class KubernetesReleases
                 <= 35 => EtcdFlagNames.ByImageTag,
                 _ => EtcdFlagNames.Current,
             },
-            KnowsEcdsaP384 = minor >= 34,
+            SupportsEcdsaP384 = minor >= 34,
         };
 }

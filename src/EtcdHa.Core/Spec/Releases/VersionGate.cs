@@ -25,8 +25,8 @@ internal static class VersionGate
     ];
 
     /// <summary>Checks that a normalized topology's etcd image supports the manifest's flags and probes.</summary>
-    /// <exception cref="EtcdTopologyException"><c>ImageTagIncompatible</c>, <c>ExtraArgUnknownToEtcd</c> or
-    /// <c>ExtraArgNamedTwice</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>ImageTagIncompatible</c>, <c>ExtraArgUnsupported</c> or
+    /// <c>ExtraArgAliasConflict</c>.</exception>
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
         string tag = EtcdImage.TagOf(topology);
@@ -52,9 +52,9 @@ internal static class VersionGate
             CheckFlag(flag, topology, etcd, warnings);
         }
 
-        if (TwoNames.Holds(etcd) && EtcdFlagConflicts.Find(Effective(topology)) is var (old, renamed))
+        if (TwoNames.Includes(etcd) && EtcdFlagConflicts.Find(Effective(topology)) is var (old, renamed))
         {
-            throw new EtcdTopologyException(EtcdError.ExtraArgNamedTwice, old, renamed, etcd);
+            throw new EtcdTopologyException(EtcdError.ExtraArgAliasConflict, old, renamed, etcd);
         }
     }
 
@@ -83,7 +83,7 @@ internal static class VersionGate
             .. FlagsOf(topology).Select(f => ($"the manifest has --{f}, which", EtcdFlags.Find(f)!)),
             .. Probes.Where(p => p.Asks(shape)).Select(p => (p.Reason, p.Has)),
         ];
-        (string What, EtcdVersionSpan Has) unmet = needs.FirstOrDefault(n => !n.Has.Holds(etcd));
+        (string What, EtcdVersionSpan Has) unmet = needs.FirstOrDefault(n => !n.Has.Includes(etcd));
         return unmet.What is null ? null : $"{unmet.What} {unmet.Has}";
     }
 
@@ -96,13 +96,13 @@ internal static class VersionGate
                 $"Extra argument --{flag} is not a known flag of etcd {EtcdFlags.Oldest.ToString(2)} to 3.7. etcd exits if it gets an "
                 + "unknown flag." + (nearest is null ? "" : $" Did you mean --{nearest}?"));
         }
-        else if (!span.Holds(etcd))
+        else if (!span.Includes(etcd))
         {
             KubernetesRelease? nearest = ByDistance(topology)
-                .FirstOrDefault(r => span.Holds(EtcdImage.VersionOf(r.EtcdTag(r.CheckedPatch))!));
+                .FirstOrDefault(r => span.Includes(EtcdImage.VersionOf(r.EtcdTag(r.CheckedPatch))!));
             string pair = nearest is null ? "none that kubeadm installs"
                 : $"Kubernetes {nearest.Newest} with image tag {nearest.EtcdTag(nearest.CheckedPatch)}";
-            throw new EtcdTopologyException(EtcdError.ExtraArgUnknownToEtcd, flag, etcd, span, pair);
+            throw new EtcdTopologyException(EtcdError.ExtraArgUnsupported, flag, etcd, span, pair);
         }
     }
 

@@ -60,14 +60,14 @@ internal static partial class ArgumentRules
             warnings.AddRange(own);
         }
 
-        warnings.AddRange(ArgumentValues.Differing(topology));
+        warnings.AddRange(ArgumentValues.TimerMismatchWarnings(topology));
     }
 
     /// <summary>Runs the checks on a member's own arguments and variables that do not need the topology.</summary>
     public static void Check(EtcdMember member) => OfMember(member, () =>
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
-        member.ExtraArgs.Where(a => SetAnyway(a.Name, defaults) is null).ToList().ForEach(CheckArgument);
+        member.ExtraArgs.Where(a => ManifestDefault(a.Name, defaults) is null).ToList().ForEach(CheckArgument);
         CheckVariables(member.ExtraEnvs);
     });
 
@@ -86,7 +86,7 @@ internal static partial class ArgumentRules
 
     private static void Check(EtcdTopology topology, IReadOnlyList<EtcdMember> members, List<string> warnings)
     {
-        foreach (EtcdNameValue argument in topology.ExtraArgs.Where(a => !IsSetAnyway(a, topology)))
+        foreach (EtcdNameValue argument in topology.ExtraArgs.Where(a => !MatchesManifestDefault(a, topology)))
         {
             CheckArgument(argument);
             CheckPath(argument, topology);
@@ -119,15 +119,15 @@ internal static partial class ArgumentRules
 
         if (Owned.TryGetValue(argument.Name, out string? instead))
         {
-            throw new EtcdTopologyException(EtcdError.ExtraArgOwned, argument.Name, instead);
+            throw new EtcdTopologyException(EtcdError.ExtraArgConflict, argument.Name, instead);
         }
     }
 
     // Allow an argument that repeats the value in kubeadm's manifest. Hand-written configurations often do that.
-    private static bool IsSetAnyway(EtcdNameValue argument, EtcdTopology topology)
-        => SetAnyway(argument.Name, topology) is { } value && argument.Value == value;
+    private static bool MatchesManifestDefault(EtcdNameValue argument, EtcdTopology topology)
+        => ManifestDefault(argument.Name, topology) is { } value && argument.Value == value;
 
-    private static string? SetAnyway(string name, EtcdTopology topology)
+    private static string? ManifestDefault(string name, EtcdTopology topology)
     {
         string certificates = topology.CertificatesDirectory + "/etcd";
         return name switch

@@ -29,7 +29,7 @@ internal static class ArgumentValues
     /// <summary>Returns a warning for each problematic value.</summary>
     public static IEnumerable<string> Check(EtcdTopology topology) =>
     [
-        .. topology.ExtraArgs.Where(IsNoNumber).Select(a => string.Create(
+        .. topology.ExtraArgs.Where(IsInvalidNumber).Select(a => string.Create(
             CultureInfo.InvariantCulture,
             $"{a}: etcd requires an integer of at least {Numbers[a.Name]}. Specify bytes or milliseconds without a unit.")),
         .. Elections(topology),
@@ -40,13 +40,13 @@ internal static class ArgumentValues
     /// <summary>
     /// Warns if the heartbeat interval or election timeout differs between members. etcd's tuning guide requires equal values.
     /// </summary>
-    public static IEnumerable<string> Differing(EtcdTopology topology)
+    public static IEnumerable<string> TimerMismatchWarnings(EtcdTopology topology)
         => from timer in new[] { Heartbeat, Election }
            where topology.Members.DistinctBy(m => m.ExtraValue(topology, timer)).Count() > 1
            select $"{timer} is not the same on all members. Different values can disrupt leader elections.";
 
     // With a non-numeric value, etcd prints its usage text and exits. With a quota of a few bytes, etcd rejects every write.
-    private static bool IsNoNumber(EtcdNameValue argument) => Numbers.TryGetValue(argument.Name, out long least)
+    private static bool IsInvalidNumber(EtcdNameValue argument) => Numbers.TryGetValue(argument.Name, out long least)
         && (!long.TryParse(argument.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
             || (number > 0 && number < least));
 

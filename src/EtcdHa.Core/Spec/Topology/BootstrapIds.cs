@@ -12,7 +12,7 @@ internal sealed record RunningIds(EtcdMember Member, string? ClusterId, string? 
 internal static class BootstrapIds
 {
     // The search tries 2^n subsets of n members, so n is limited. etcd recommends at most 7 members.
-    private const int MostFounders = 12;
+    private const int MaxBootstrapMembers = 12;
 
     /// <summary>
     /// Explains for each member why its cluster ID does not match the topology. The text is empty if the ID matches or cannot be checked.
@@ -28,12 +28,12 @@ internal static class BootstrapIds
         }
 
         string founded = EtcdIds.Hex(EtcdIds.ClusterId(topology));
-        string? own = running.Contains(founded) ? founded : running.FirstOrDefault(id => IsOfFewerFounders(topology, id));
+        string? own = running.Contains(founded) ? founded : running.FirstOrDefault(id => IsBootstrappedBySubset(topology, id));
         return [.. answers.Select(a =>
             a.ClusterId is null || a.ClusterId == own ? ""
-            : own is not null ? LeftOver(topology, a, own)
-            : running.Length == 1 ? Another(topology, a, founded, answers)
-            : Split(a, founded, answers))];
+            : own is not null ? LeftoverDataMessage(topology, a, own)
+            : running.Length == 1 ? UnexpectedClusterMessage(topology, a, founded, answers)
+            : SplitClusterMessage(a, founded, answers))];
     }
 
     /// <summary>
@@ -48,7 +48,7 @@ internal static class BootstrapIds
         }
 
         ulong[] ids = [.. topology.Members.Select(m => EtcdIds.MemberId(topology, m))];
-        return EtcdIds.ClusterId(ids) == clusterId || (ids.Length <= MostFounders && Enumerable.Range(1, (1 << ids.Length) - 1)
+        return EtcdIds.ClusterId(ids) == clusterId || (ids.Length <= MaxBootstrapMembers && Enumerable.Range(1, (1 << ids.Length) - 1)
             .Any(chosen => EtcdIds.ClusterId(ids.Where((_, i) => (chosen & (1 << i)) != 0)) == clusterId));
     }
 
@@ -60,7 +60,7 @@ internal static class BootstrapIds
             .Zip(rows, (warning, row) => row with { Warning = warning });
 
     // All members report the same unexpected cluster ID. Either the topology has changed, or every host has data from an older cluster.
-    private static string Another(EtcdTopology topology, RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
+    private static string UnexpectedClusterMessage(EtcdTopology topology, RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
     {
         // With a unique token, a matching member ID shows that this topology bootstrapped the cluster, and members were removed later.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
@@ -73,13 +73,13 @@ internal static class BootstrapIds
             + $"later. Otherwise, {topology.DataDirectory} contains the data of an older cluster.";
     }
 
-    private static string LeftOver(EtcdTopology topology, RunningIds answer, string own) =>
+    private static string LeftoverDataMessage(EtcdTopology topology, RunningIds answer, string own) =>
         $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the other members run in the topology's cluster {own}. etcd logs "
         + $"\"cluster ID mismatch\". The member's {topology.DataDirectory} is left over from another cluster. Unless you need that data, "
         + "stop the member, move the directory aside and start the member again.";
 
     // The members report several cluster IDs, and none matches the topology, so the correct cluster cannot be identified.
-    private static string Split(RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
+    private static string SplitClusterMessage(RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
     {
         IEnumerable<RunningIds> others = answers.Where(a => a.ClusterId is not null && a.ClusterId != answer.ClusterId);
         string where = string.Join(", ", others.Select(a => $"{a.Member.Name} runs in {a.ClusterId}"));
@@ -88,6 +88,6 @@ internal static class BootstrapIds
             + "the data that you need before you move any data directory.";
     }
 
-    private static bool IsOfFewerFounders(EtcdTopology topology, string clusterId)
+    private static bool IsBootstrappedBySubset(EtcdTopology topology, string clusterId)
         => ulong.TryParse(clusterId, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong id) && IsBootstrappedBy(topology, id);
 }

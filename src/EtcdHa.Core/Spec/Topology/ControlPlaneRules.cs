@@ -35,7 +35,7 @@ internal static class ControlPlaneRules
     /// Rejects a change of the certificates directory for only some hosts, because the topology records one directory for all control plane
     /// hosts.
     /// </summary>
-    /// <exception cref="EtcdTopologyException"><c>ControlPlaneDirectoryDiffers</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>ControlPlaneDirectoryMismatch</c>.</exception>
     public static void RequireOneDirectory(EtcdTopology topology, IEnumerable<EtcdSshTarget> hosts, string directory)
     {
         string current = topology.ControlPlaneCertificatesDirectory;
@@ -43,7 +43,7 @@ internal static class ControlPlaneRules
         if (directory != current && others.Length > 0)
         {
             string names = string.Join(", ", others.AsEnumerable());
-            throw new EtcdTopologyException(EtcdError.ControlPlaneDirectoryDiffers, directory, names, current) { Subject = directory };
+            throw new EtcdTopologyException(EtcdError.ControlPlaneDirectoryMismatch, directory, names, current) { Subject = directory };
         }
     }
 

@@ -28,7 +28,7 @@ internal static class EnvironmentFields
         string? refused = Source.Skip(1).FirstOrDefault(s => source.Find(s) is not null);
         if (refused is not null)
         {
-            throw map.Error(source.Find(refused)!, EtcdError.EnvironmentSourceRefused, name, refused);
+            throw map.Error(source.Find(refused)!, EtcdError.ExtraEnvSourceUnsupported, name, refused);
         }
 
         YamlMapReader reference = source.Map("fieldRef", "fieldRef of environment variable", FieldReference)

@@ -14,9 +14,9 @@ internal static class ExternalEndpoints
         return
         [
             .. found,
-            .. row.Topology.Members.Except(found.Select(f => f.EndpointOf)).OfType<EtcdMember>().Select(member => row with
+            .. row.Topology.Members.Except(found.Select(f => f.EndpointMember)).OfType<EtcdMember>().Select(member => row with
             {
-                Endpoint = member.ClientUrl(row.Topology), EndpointOf = member, State = EtcdExternalState.Missing,
+                Endpoint = member.ClientUrl(row.Topology), EndpointMember = member, State = EtcdExternalState.Missing,
             }),
         ];
     }
@@ -37,7 +37,7 @@ internal static class ExternalEndpoints
         EtcdMember? member = there.FirstOrDefault(m => m.EffectiveClientPort(row.Topology) == url.Port) ?? there.FirstOrDefault();
         return row with
         {
-            EndpointOf = member,
+            EndpointMember = member,
             State = member is null ? EtcdExternalState.NotMember
                 : url.Scheme != Uri.UriSchemeHttps ? EtcdExternalState.NotHttps
                 : url.Port != member.EffectiveClientPort(row.Topology) ? EtcdExternalState.WrongPort

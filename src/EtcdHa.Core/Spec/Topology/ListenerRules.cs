@@ -24,11 +24,11 @@ internal static class ListenerRules
             if (metrics is not null && MovesMetrics(member, topology))
             {
                 throw new EtcdTopologyException(
-                    EtcdError.ExtraArgOwned, EtcdFlags.ListenMetricsUrls,
+                    EtcdError.ExtraArgConflict, EtcdFlags.ListenMetricsUrls,
                     $"The metrics port of {member} already sets this flag. Specify either the metrics port or the argument.");
             }
 
-            CheckTogether(member, topology);
+            CheckConflicts(member, topology);
         }
     }
 
@@ -39,7 +39,7 @@ internal static class ListenerRules
         return (hasOwn ? member.MetricsPort : member.EffectiveMetricsPort(topology)) is not (null or EtcdManifestShape.KubeadmMetricsPort);
     }
 
-    private static void CheckTogether(EtcdMember member, EtcdTopology topology)
+    private static void CheckConflicts(EtcdMember member, EtcdTopology topology)
     {
         List<MemberListener> before = [];
         foreach (MemberListener listener in MemberListener.Of(member, topology))
@@ -48,13 +48,13 @@ internal static class ListenerRules
             if (topology.Members.FirstOrDefault(m => m.Name != member.Name && m.Address == listener.Host) is { } other)
             {
                 throw new EtcdTopologyException(
-                    EtcdError.ExtraArgOwned,
+                    EtcdError.ExtraArgConflict,
                     listener.Flag,
                     $"{member} cannot listen on the address of {other}. Set the flag per member with New-EtcdMember -ExtraArg.");
             }
 
             // etcd would fail with "listen tcp 10.0.0.6:2379: bind: address already in use".
-            if (before.Find(b => b.IsInTheWayOf(listener)) is { } taken)
+            if (before.Find(b => b.ConflictsWith(listener)) is { } taken)
             {
                 string uses = taken.Use == listener.Use
                     ? $"{taken.Use} ({taken.Host} and {listener.Host})"

@@ -47,6 +47,6 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
     /// <summary>
     /// Checks whether two listeners conflict. In Go, a listener on 0.0.0.0 or :: occupies the port on all IPv4 and IPv6 addresses.
     /// </summary>
-    public bool IsInTheWayOf(MemberListener other)
+    public bool ConflictsWith(MemberListener other)
         => Port == other.Port && (Host == other.Host || Host is "0.0.0.0" or "::" || other.Host is "0.0.0.0" or "::");
 }

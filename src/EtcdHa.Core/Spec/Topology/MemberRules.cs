@@ -33,14 +33,14 @@ internal static class MemberRules
         };
     }
 
-    public static void CheckTogether(EtcdTopology topology)
+    public static void CheckConflicts(EtcdTopology topology)
     {
-        RefuseRepeat(topology.Members, m => m.Name, EtcdError.MemberNameDuplicate);
+        RejectDuplicates(topology.Members, m => m.Name, EtcdError.MemberNameDuplicate);
 
         // Two members on one host would use the same manifest, certificates and data directory, even with different ports.
-        RefuseRepeat(topology.Members, m => m.Address, EtcdError.MemberAddressDuplicate);
-        RefuseRepeat([.. topology.Members.Where(m => m.DnsName is not null)], m => m.DnsName!, EtcdError.MemberDnsNameDuplicate);
-        RefuseRepeat(topology.Members, m => SshEndpoint(m, topology), EtcdError.MemberSshTargetDuplicate);
+        RejectDuplicates(topology.Members, m => m.Address, EtcdError.MemberAddressDuplicate);
+        RejectDuplicates([.. topology.Members.Where(m => m.DnsName is not null)], m => m.DnsName!, EtcdError.MemberDnsNameDuplicate);
+        RejectDuplicates(topology.Members, m => SshEndpoint(m, topology), EtcdError.MemberSshTargetDuplicate);
         foreach (EtcdMember member in topology.Members)
         {
             CheckDistinctPorts(member, topology);
@@ -165,7 +165,7 @@ internal static class MemberRules
         IpLiteral.Canonical(member.SshTarget?.HostName.ToLowerInvariant() ?? member.Address),
         member.SshTarget?.Port ?? topology.Ssh.Port ?? EtcdSshTarget.DefaultPort);
 
-    private static void RefuseRepeat(IReadOnlyList<EtcdMember> members, Func<EtcdMember, string> key, EtcdError errorId)
+    private static void RejectDuplicates(IReadOnlyList<EtcdMember> members, Func<EtcdMember, string> key, EtcdError errorId)
     {
         EtcdMember[]? clash = members.GroupBy(key, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.ToArray();
         if (clash is not null)

@@ -108,7 +108,7 @@ internal static partial class SettingsRules
 
     private static void CheckCertificates(EtcdTopology topology, KubernetesRelease release, List<string> warnings)
     {
-        if (topology.KeyAlgorithm == EtcdKeyAlgorithm.EcdsaP384 && !release.KnowsEcdsaP384)
+        if (topology.KeyAlgorithm == EtcdKeyAlgorithm.EcdsaP384 && !release.SupportsEcdsaP384)
         {
             throw new EtcdTopologyException(
                 EtcdError.TopologyKeyAlgorithmUnsupported, topology.KeyAlgorithm.KubeadmName(), topology.KubernetesVersion)

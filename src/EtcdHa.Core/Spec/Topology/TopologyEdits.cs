@@ -25,8 +25,8 @@ internal static class TopologyEdits
     }
 
     /// <summary>Returns the topology with a different key algorithm. Leaf certificates do not have to use the CA's algorithm.</summary>
-    /// <exception cref="EtcdTopologyException"><c>CipherSuitesWithoutKey</c>: a member's cipher suites do not support this key type. Also
-    /// <c>KubeadmApiVersionCannotSay</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>CipherSuitesIncompatible</c>: a member's cipher suites do not support this key type. Also
+    /// <c>KubeadmApiFieldUnsupported</c>.</exception>
     public static EtcdTopology WithKeyAlgorithm(this EtcdTopology topology, EtcdKeyAlgorithm algorithm)
     {
         string key = algorithm is EtcdKeyAlgorithm.EcdsaP256 or EtcdKeyAlgorithm.EcdsaP384 ? "_ECDSA_" : "_RSA_";
@@ -35,7 +35,7 @@ internal static class TopologyEdits
             if (member.ExtraValue(topology, "cipher-suites") is { } suites && !suites.Contains(key, StringComparison.OrdinalIgnoreCase))
             {
                 throw new EtcdTopologyException(
-                    EtcdError.CipherSuitesWithoutKey, member, suites, algorithm.KubeadmName())
+                    EtcdError.CipherSuitesIncompatible, member, suites, algorithm.KubeadmName())
                 { Subject = member };
             }
         }

@@ -11,7 +11,7 @@ internal static class TopologyFileReader
         var map = new YamlMapReader(fileName, "the topology", root, TopologyFileFields.Topology);
         if (map.Text("apiVersion") != TopologyFile.ApiVersion || map.Text("kind") != TopologyFile.Kind)
         {
-            throw map.Error(map.Node, EtcdError.TopologyFileKind, TopologyFile.ApiVersion, TopologyFile.Kind);
+            throw map.Error(map.Node, EtcdError.TopologyFileKindInvalid, TopologyFile.ApiVersion, TopologyFile.Kind);
         }
 
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = map.RequiredText("kubernetesVersion") };

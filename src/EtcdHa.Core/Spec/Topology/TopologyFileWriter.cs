@@ -23,7 +23,7 @@ internal sealed class TopologyFileWriter
         _yaml.Line(0, $"kind: {TopologyFile.Kind}");
         _yaml.Text(0, "name", topology.Name);
         _yaml.Text(0, "kubernetesVersion", topology.KubernetesVersion);
-        _yaml.Text(0, "kubeadmApiVersion", KubeadmApiVersions.Differing(topology));
+        _yaml.Text(0, "kubeadmApiVersion", KubeadmApiVersions.NonDefault(topology));
         _yaml.Text(0, "imageRepository", topology.ImageRepository);
         _yaml.Text(0, "imageTag", topology.ImageTag);
         _yaml.Text(0, "dataDir", topology.DataDirectory.Unless(defaults.DataDirectory));

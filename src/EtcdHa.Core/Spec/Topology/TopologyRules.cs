@@ -39,12 +39,12 @@ internal static partial class TopologyRules
         });
         List<string> warnings = [];
         SettingsRules.CheckSettings(canonical, warnings);
-        MemberRules.CheckTogether(canonical);
+        MemberRules.CheckConflicts(canonical);
         ArgumentRules.Check(canonical, warnings);
         CheckCaKeyHost(canonical);
         KubeletFields.Check(canonical.Kubelet);
         CheckToken(canonical, warnings);
-        WarnOfSize(canonical.Members.Count, warnings);
+        WarnAboutSize(canonical.Members.Count, warnings);
         return new(canonical, warnings);
     }
 
@@ -87,7 +87,7 @@ internal static partial class TopologyRules
         }
     }
 
-    private static void WarnOfSize(int members, List<string> warnings)
+    private static void WarnAboutSize(int members, List<string> warnings)
     {
         int tolerated = (members - 1) / 2;
         if (members > MaxAdvisedMembers)

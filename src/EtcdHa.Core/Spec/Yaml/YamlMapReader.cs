@@ -42,7 +42,7 @@ internal sealed class YamlMapReader
     public YamlTree Node { get; }
 
     /// <summary>Runs a parse function and converts YAML errors to topology errors with the file name and position.</summary>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFileSyntax</c>: the text is not valid YAML or uses unsupported YAML
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileSyntaxInvalid</c>: the text is not valid YAML or uses unsupported YAML
     /// features.</exception>
     public static T Parsed<T>(string fileName, Func<T> parse)
     {
@@ -52,7 +52,7 @@ internal sealed class YamlMapReader
         }
         catch (YamlTreeException e)
         {
-            throw ErrorAt(fileName, e.Line, e.Column, e, EtcdError.TopologyFileSyntax, e.Message);
+            throw ErrorAt(fileName, e.Line, e.Column, e, EtcdError.TopologyFileSyntaxInvalid, e.Message);
         }
     }
 
@@ -205,6 +205,6 @@ internal sealed class YamlMapReader
             YamlScalar quoted => $"the string '{quoted.Value}'",
             _ => "something else",
         };
-        return Error(node, EtcdError.TopologyFileTypeWrong, what, desired, found);
+        return Error(node, EtcdError.TopologyFileTypeMismatch, what, desired, found);
     }
 }

@@ -5,13 +5,13 @@ namespace EtcdHa.Core.Transport.Shell;
 /// that stage all files before renaming any. Errors that a retry cannot fix or could make worse are never retried: a rejected host key,
 /// login or password, a sudo failure, a timeout, and scripts whose result is unknown.
 /// </summary>
-/// <param name="Pauses">The delay before each retry; empty for a single attempt.</param>
-internal sealed record DropPolicy(IReadOnlyList<TimeSpan> Pauses)
+/// <param name="Delays">The delay before each retry; empty for a single attempt.</param>
+internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
 {
     /// <summary>Three attempts, with 0.5 s and 2 s between them.</summary>
-    public static DropPolicy Default { get; } = new([TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(2)]);
+    public static ReconnectPolicy Default { get; } = new([TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(2)]);
 
-    public static DropPolicy Never { get; } = new([]);
+    public static ReconnectPolicy Never { get; } = new([]);
 
     /// <summary>Runs a step, and retries the step each time the connection drops.</summary>
     /// <param name="attempt">The step. It receives the attempt number, starting at 1, and must reconnect from attempt 2 on.</param>
@@ -26,10 +26,10 @@ internal sealed record DropPolicy(IReadOnlyList<TimeSpan> Pauses)
             {
                 return await attempt(number);
             }
-            catch (EtcdSshException e) when (number <= Pauses.Count && IsDrop(e, number) && !cancellationToken.IsCancellationRequested)
+            catch (EtcdSshException e) when (number <= Delays.Count && IsDrop(e, number) && !cancellationToken.IsCancellationRequested)
             {
-                dropped(e, number + 1, Pauses[number - 1]);
-                await Task.Delay(Pauses[number - 1], cancellationToken);
+                dropped(e, number + 1, Delays[number - 1]);
+                await Task.Delay(Delays[number - 1], cancellationToken);
             }
         }
     }

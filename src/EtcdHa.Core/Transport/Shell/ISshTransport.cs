@@ -7,7 +7,7 @@ internal interface ISshTransport : IAsyncDisposable
     bool IsOpen => true;
 
     /// <summary>Whether a command may stay open and wait for more input. False if the host allows too few SSH sessions for that.</summary>
-    bool CanConverse => false;
+    bool SupportsDialogue => false;
 
     /// <summary>Runs one command through the user's login shell, without a terminal.</summary>
     /// <param name="command">The command line. It is visible in the host's process list, so it must not contain a secret.</param>
@@ -20,7 +20,7 @@ internal interface ISshTransport : IAsyncDisposable
     /// Runs a command that receives its input in several turns. The transport ends the dialogue if another command needs the SSH session.
     /// </summary>
     /// <returns>The exit status and the output of the last turn.</returns>
-    Task<SshExecResult> ConverseAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
+    Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
         => throw new NotSupportedException();
 
     /// <summary>Opens a TCP connection from the host (direct-tcpip). No port is opened on the workstation.</summary>
@@ -35,5 +35,5 @@ internal interface ISshTransport : IAsyncDisposable
 internal sealed record SshExecResult(int? ExitStatus, string? ExitSignal, ReadOnlyMemory<byte> Output, ReadOnlyMemory<byte> ErrorOutput)
 {
     /// <summary>Whether the host reported neither an exit status nor a signal, which means that the connection was lost.</summary>
-    public bool IsCut => ExitStatus is null && ExitSignal is null;
+    public bool IsConnectionLost => ExitStatus is null && ExitSignal is null;
 }

@@ -39,5 +39,5 @@ internal record RemoteAnswer(string Host, string Text)
 
     /// <summary>Creates the error for output that does not have the expected format.</summary>
     public EtcdHostException Unreadable()
-        => new(EtcdError.HostAnswerUnreadable, Host, RemoteText.LastLines(Encoding.UTF8.GetBytes(Text))) { Subject = Host };
+        => new(EtcdError.HostResponseInvalid, Host, RemoteText.LastLines(Encoding.UTF8.GetBytes(Text))) { Subject = Host };
 }

@@ -17,30 +17,30 @@ internal sealed record RemoteOutput(string Host, string Step, int ExitCode, Read
 
     public string ErrorText => RemoteText.Decode(ErrorOutput.Span);
 
-    private string LastWords => RemoteText.LastLines(ErrorOutput.Span);
+    private string LastErrorLines => RemoteText.LastLines(ErrorOutput.Span);
 
     /// <summary>Throws if the exit code is not 0.</summary>
     /// <exception cref="EtcdHostException"><c>RemoteCommandFailed</c>, with the last lines of standard error.</exception>
     public RemoteOutput ThrowIfFailed() => ExitCode == 0
         ? this
-        : throw new EtcdHostException(EtcdError.RemoteCommandFailed, Host, Step, ExitCode, LastWords) { Subject = Host };
+        : throw new EtcdHostException(EtcdError.RemoteCommandFailed, Host, Step, ExitCode, LastErrorLines) { Subject = Host };
 
     /// <summary>Throws if a script that writes files did not complete.</summary>
     /// <exception cref="EtcdHostException">
-    /// <c>HostDiskFull</c>, <c>HostReadOnly</c>, <c>HostFileSystemsDiffer</c>, or <c>RemoteCommandFailed</c> for anything else.
+    /// <c>HostDiskFull</c>, <c>HostFileSystemReadOnly</c>, <c>HostFileSystemMismatch</c>, or <c>RemoteCommandFailed</c> for anything else.
     /// </exception>
     public void ThrowIfNotWritten()
     {
         // Scripts run with LC_ALL=C, so error messages are in English.
         bool Said(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
         EtcdError? id = ExitCode == 0 ? null
-            : ExitCode == OtherFileSystem ? EtcdError.HostFileSystemsDiffer
+            : ExitCode == OtherFileSystem ? EtcdError.HostFileSystemMismatch
             : Said("No space left on device") || Said("Disk quota exceeded") ? EtcdError.HostDiskFull
-            : Said("Read-only file system") ? EtcdError.HostReadOnly
+            : Said("Read-only file system") ? EtcdError.HostFileSystemReadOnly
             : null;
         if (id is not null)
         {
-            throw new EtcdHostException(id.Value, Host, LastWords) { Subject = Host };
+            throw new EtcdHostException(id.Value, Host, LastErrorLines) { Subject = Host };
         }
 
         ThrowIfFailed();

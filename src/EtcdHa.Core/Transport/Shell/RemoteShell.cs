@@ -24,7 +24,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     /// <summary>
     /// The markers of scripts that may still be running on the host, because the connection was lost before they finished.
     /// </summary>
-    internal IReadOnlyCollection<string> Lost => _lost;
+    internal IReadOnlyCollection<string> OrphanedMarkers => _lost;
 
     /// <param name="cancellationToken">Stops the script with SIGTERM within 2 seconds. Pass no token for a script that must not be
     /// interrupted.</param>
@@ -32,10 +32,10 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
     /// <exception cref="EtcdSshException"><c>SshConnectionLost</c>: the result of the script is unknown.</exception>
     /// <exception cref="EtcdSudoException">
-    /// <c>SudoPasswordRequired</c>, <c>SudoPasswordWrong</c>, <c>SudoAccountRefused</c>, <c>SudoTerminalRequired</c>,
-    /// <c>SudoNotAllowed</c>, <c>SudoNotUsed</c>, <c>SudoMissing</c>, <c>SudoFailed</c>: nothing ran.
+    /// <c>SudoPasswordRequired</c>, <c>SudoPasswordIncorrect</c>, <c>SudoAccountRejected</c>, <c>SudoTerminalRequired</c>,
+    /// <c>SudoNotAllowed</c>, <c>SudoDisabled</c>, <c>SudoNotFound</c>, <c>SudoFailed</c>: nothing ran.
     /// </exception>
-    /// <exception cref="EtcdHostException"><c>RemoteShellUnavailable</c>, <c>RemoteToolMissing</c>, <c>RemoteScriptKilled</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>RemoteShellUnavailable</c>, <c>RemoteToolNotFound</c>, <c>RemoteScriptKilled</c>.</exception>
     public async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         string marker = _markerSource();
@@ -49,7 +49,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         // allowed for Ctrl+C.
         Lazy<Task> stop = new(
             () => StopAsync(markers, script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
-        using CancellationTokenRegistration told = timeout.Token.Register(() => _ = stop.Value);
+        using CancellationTokenRegistration reported = timeout.Token.Register(() => _ = stop.Value);
         try
         {
             (RootShell? shell, SshExecResult result) = takesTurn
@@ -57,7 +57,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
                 : (null, await ExecuteAsync(script, script.AsRoot, marker, timeout.Token));
 
             // Do not reuse a shell that is being stopped, because the stop signal would also kill the next script.
-            if (shell is { WasLate: false } && told.Unregister() && !timeout.IsCancellationRequested)
+            if (shell is { WasLate: false } && reported.Unregister() && !timeout.IsCancellationRequested)
             {
                 _idle.Push(shell);
             }
@@ -99,10 +99,10 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
     // Never keep a root shell open if sudo needs a password: the user's other processes could write to the idle shell and gain root without
     // the password.
-    private bool SharesShells => transport.CanConverse && !_sudo.GivesPassword && _lateShells < 2;
+    private bool SharesShells => transport.SupportsDialogue && !_sudo.SendsPassword && _lateShells < 2;
 
     // Do not send an unverified sudo password a second time.
-    private bool CanStopAsRoot => !_sudo.GivesPassword || _sudo.IsVerified;
+    private bool CanStopAsRoot => !_sudo.SendsPassword || _sudo.IsVerified;
 
     // Signals the scripts on the host to stop, if the connection still works. The wait is limited to fit the 2 seconds allowed for Ctrl+C.
     // The request is not cancelled after that, so a host that checks the sudo password slowly still stops the scripts.
@@ -127,7 +127,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
     private async Task<SshExecResult> ExecuteAsync(RemoteScript script, bool asRoot, string marker, CancellationToken cancellationToken)
     {
-        byte[]? password = asRoot && _sudo.GivesPassword ? _sudo.PasswordLine(host) : null;
+        byte[]? password = asRoot && _sudo.SendsPassword ? _sudo.PasswordLine(host) : null;
         byte[] lines = RemoteShellProtocol.Encode(script, marker, password);
         try
         {
@@ -143,9 +143,9 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
     private RemoteOutput Interpret(SshExecResult result, RemoteScript script, string marker)
     {
-        if (!RemoteShellProtocol.HasBegun(result.Output.Span, marker))
+        if (!RemoteShellProtocol.HasStarted(result.Output.Span, marker))
         {
-            throw NotBegun(result, script, marker);
+            throw NotStartedError(result, script, marker);
         }
 
         _sudo.IsVerified |= script.AsRoot;
@@ -153,7 +153,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         int? code = RemoteShellProtocol.Decode(result.Output.Span, marker, out ReadOnlySpan<byte> output);
         if (code is null)
         {
-            throw result.IsCut
+            throw result.IsConnectionLost
                 ? ConnectionLost()
                 : new EtcdHostException(EtcdError.RemoteScriptKilled, host, script.Step, Ending(result)) { Subject = host };
         }
@@ -162,9 +162,9 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         return new RemoteOutput(host, script.Step, code.Value, output.ToArray(), errorOutput.ToArray());
     }
 
-    private EtcdHaException NotBegun(SshExecResult result, RemoteScript script, string marker)
+    private EtcdHaException NotStartedError(SshExecResult result, RemoteScript script, string marker)
     {
-        if (result.IsCut)
+        if (result.IsConnectionLost)
         {
             return ConnectionLost();
         }
@@ -177,15 +177,15 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
         if (result.ExitStatus == RemoteShellProtocol.NotRoot && script.AsRoot && _sudo.Mode == EtcdSudoMode.None)
         {
-            return new EtcdSudoException(EtcdError.SudoNotUsed, host) { Subject = host };
+            return new EtcdSudoException(EtcdError.SudoDisabled, host) { Subject = host };
         }
 
         string said = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
-        string? missing = result.ExitStatus == RemoteShellProtocol.UnfitShell ? "sh with a built-in printf"
-            : said.Contains(RemoteShellProtocol.UnfitProc, StringComparison.Ordinal) ? "a /proc in which root may open a user's files"
+        string? missing = result.ExitStatus == RemoteShellProtocol.UnsupportedShell ? "sh with a built-in printf"
+            : said.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal) ? "a /proc in which root may open a user's files"
             : said.Contains("base64: ", StringComparison.Ordinal) ? "base64"
             : null;
-        return missing is not null ? new EtcdHostException(EtcdError.RemoteToolMissing, host, missing) { Subject = host }
+        return missing is not null ? new EtcdHostException(EtcdError.RemoteToolNotFound, host, missing) { Subject = host }
             : new EtcdHostException(EtcdError.RemoteShellUnavailable, host, script.Step, Ending(result), said) { Subject = host };
     }
 

@@ -13,10 +13,10 @@ internal static class RemoteShellProtocol
     /// <summary>
     /// The exit code if the shell has no built-in printf. An external printf would show its arguments in the process list.
     /// </summary>
-    public const int UnfitShell = 121;
+    public const int UnsupportedShell = 121;
 
     /// <summary>The message that is printed if root, under sudo, cannot open the connection's input through /proc.</summary>
-    public const string UnfitProc = "no input through /proc";
+    public const string ProcInputUnavailable = "no input through /proc";
 
     /// <summary>The exit code if the login user is not root and sudo is disabled.</summary>
     public const int NotRoot = 123;
@@ -33,7 +33,7 @@ internal static class RemoteShellProtocol
     // log_input and log_output). To bypass sudo's streams, root opens the streams of the shell that called sudo through /proc. That shell
     // waits, and keeps its standard input, output and error open as descriptors 3, 4 and 5.
     private const string Enter =
-        $$"""'[ -r "/proc/$2/fd/3" ] || { echo "{{UnfitProc}}" >&2; exit 1; }; """
+        $$"""'[ -r "/proc/$2/fd/3" ] || { echo "{{ProcInputUnavailable}}" >&2; exit 1; }; """
         + """echo "$1 began"; exec sh -c "$0" "$1" <"/proc/$2/fd/3" >"/proc/$2/fd/4" 2>"/proc/$2/fd/5" 3<&- 4>&- 5>&-'""";
 
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
@@ -64,7 +64,7 @@ internal static class RemoteShellProtocol
     public static string Command(RemoteSudo? sudo, string marker)
     {
         string otherwise = sudo?.Mode == EtcdSudoMode.None ? $"exit {NotRoot}" : ViaSudo;
-        return sudo is null or { GivesPassword: true }
+        return sudo is null or { SendsPassword: true }
             ? $"env LC_ALL=C sh -c {ReadFrame} {marker}"
             : $"""env LC_ALL=C sh -c 'if [ "$(id -u)" = 0 ]; then exec sh -c "$0" "$2"; else {otherwise}; fi' """
                 + $"{ReadFrame} {Enter} {marker}";
@@ -119,7 +119,7 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>Returns the line that a <see cref="RootShell"/> prints on both streams when it is ready for the next script.</summary>
-    public static byte[] LastWord(string marker) => Encoding.ASCII.GetBytes($"{marker} next\n");
+    public static byte[] Terminator(string marker) => Encoding.ASCII.GetBytes($"{marker} next\n");
 
     private static ReadOnlyMemory<byte>[] Parts(RemoteScript script, string marker)
     {
@@ -141,7 +141,7 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>Whether the frame printed its start marker, which shows that sudo and the shell allowed the script to run.</summary>
-    public static bool HasBegun(ReadOnlySpan<byte> stream, string marker) => stream.IndexOf(Begin(marker)) >= 0;
+    public static bool HasStarted(ReadOnlySpan<byte> stream, string marker) => stream.IndexOf(Begin(marker)) >= 0;
 
     /// <summary>Extracts the script's own output from a stream.</summary>
     /// <param name="content">The bytes between the start and end markers, or everything after the start marker if the end marker is
@@ -181,7 +181,7 @@ internal static class RemoteShellProtocol
         LC_ALL=C; export LC_ALL
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin; export PATH
         cd /
-        [ "$(command -v printf)" = printf ] || exit {{UnfitShell}}
+        [ "$(command -v printf)" = printf ] || exit {{UnsupportedShell}}
         exec 3<&0 </dev/null
         input() {
             IFS= read -r input_line <&3 || { echo 'the connection broke before all input came' >&2; return 74; }
@@ -208,7 +208,7 @@ internal static class RemoteShellProtocol
     private static string SudoFrame(string marker) => $$"""
         umask 077
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin; export PATH
-        [ "$(command -v printf)" = printf ] || exit {{UnfitShell}}
+        [ "$(command -v printf)" = printf ] || exit {{UnsupportedShell}}
         read -r password || exit 74
         read_frame={{ReadFrame}}
         [ "$(id -u)" != 0 ] || exec sh -c "$read_frame" {{marker}}

@@ -16,7 +16,7 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
     public EtcdSudoMode Mode => mode;
 
     /// <summary>Whether the password is sent to sudo. It is sent on sudo's standard input, at most once per command.</summary>
-    public bool GivesPassword => mode == EtcdSudoMode.Password || (mode == EtcdSudoMode.Auto && password is not null);
+    public bool SendsPassword => mode == EtcdSudoMode.Password || (mode == EtcdSudoMode.Auto && password is not null);
 
     /// <summary>
     /// Whether the last root script started successfully. If so, the password is known to be correct and can also be used to stop a script.
@@ -33,7 +33,7 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
     /// one line.</exception>
     public void Check(string host)
     {
-        if (!GivesPassword)
+        if (!SendsPassword)
         {
             return;
         }

@@ -10,16 +10,16 @@ internal static class RemoteText
     private const int MaximumCharacters = 800;
 
     /// <summary>
-    /// Decodes a host's UTF-8 output and sanitizes it with <see cref="Visible"/>. All host output passes through this method.
+    /// Decodes a host's UTF-8 output and sanitizes it with <see cref="Sanitize"/>. All host output passes through this method.
     /// </summary>
-    public static string Decode(ReadOnlySpan<byte> bytes) => Visible(Encoding.UTF8.GetString(bytes));
+    public static string Decode(ReadOnlySpan<byte> bytes) => Sanitize(Encoding.UTF8.GetString(bytes));
 
     /// <summary>
     /// Replaces control and format characters, which a terminal would interpret, with U+FFFD. Keeps line breaks, tabs and field separators.
     /// </summary>
-    public static string Visible(string text)
-        => text.Any(IsObeyed)
-            ? new string([.. text.Select((c, i) => IsObeyed(c) && !(c == '\r' && text.AsSpan(i + 1).StartsWith("\n")) ? '\uFFFD' : c)])
+    public static string Sanitize(string text)
+        => text.Any(IsTerminalControl)
+            ? new string([.. text.Select((c, i) => IsTerminalControl(c) && !(c == '\r' && text.AsSpan(i + 1).StartsWith("\n")) ? '\uFFFD' : c)])
             : text;
 
     /// <summary>Returns the last non-empty lines, joined by <c>"; "</c>.</summary>
@@ -46,7 +46,7 @@ internal static class RemoteText
         ]).Trim();
 
     // Scripts separate fields by 0x1E and 0x1F, and some files begin with U+FEFF.
-    private static bool IsObeyed(char c)
+    private static bool IsTerminalControl(char c)
         => c is not ('\n' or '\t' or '\x1e' or '\x1f' or '\uFEFF')
             && char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format;
 }

@@ -14,7 +14,7 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
     // Shorter than the host's five-second limit, which is counted in whole seconds, so that the host never rejects a script that was sent.
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
     private readonly SshDialogue _dialogue = new();
@@ -53,18 +53,18 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
 
     private async Task<SshExecResult?> QueryAsync(int turn, byte[] lines, string scriptMarker, CancellationToken cancellationToken)
     {
-        if (turn > 1 && Stopwatch.GetElapsedTime(_madeAt) >= Life)
+        if (turn > 1 && Stopwatch.GetElapsedTime(_madeAt) >= Lifetime)
         {
             End();
         }
 
-        if (_dialogue.Ask(lines, RemoteShellProtocol.LastWord(scriptMarker)) is not { } answered)
+        if (_dialogue.Send(lines, RemoteShellProtocol.Terminator(scriptMarker)) is not { } answered)
         {
             return null;
         }
 
         using CancellationTokenRegistration abandon = cancellationToken.Register(_abandoned.Cancel);
-        _command ??= transport.ConverseAsync(RemoteShellProtocol.Command(sudo, marker), _dialogue, _abandoned.Token);
+        _command ??= transport.ExecuteDialogueAsync(RemoteShellProtocol.Command(sudo, marker), _dialogue, _abandoned.Token);
         Task<Task> first = Task.WhenAny(answered, _command);
         if (turn == 1 && await Task.WhenAny(first, Task.Delay(Idle, CancellationToken.None)) != first)
         {
@@ -79,7 +79,7 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
         }
 
         SshExecResult last = await _command;
-        bool hadEnded = turn > 1 && !last.IsCut && !RemoteShellProtocol.HasBegun(last.Output.Span, scriptMarker);
+        bool hadEnded = turn > 1 && !last.IsConnectionLost && !RemoteShellProtocol.HasStarted(last.Output.Span, scriptMarker);
         return hadEnded ? null : last;
     }
 

@@ -19,7 +19,7 @@ internal sealed class SshDialogue
     /// <param name="lastWord">The terminator. The response is complete when both output streams have printed it.</param>
     /// <returns>A task that completes when the response is complete, and never if the command exits first. Null if the input is already
     /// closed, in which case nothing was sent.</returns>
-    public Task? Ask(ReadOnlyMemory<byte> question, byte[] lastWord)
+    public Task? Send(ReadOnlyMemory<byte> question, byte[] lastWord)
     {
         lock (_lock)
         {
@@ -60,7 +60,7 @@ internal sealed class SshDialogue
     }
 
     /// <returns>The number of bytes received on that stream in this turn.</returns>
-    public int Hear(ReadOnlySpan<byte> bytes, bool isError)
+    public int Receive(ReadOnlySpan<byte> bytes, bool isError)
     {
         lock (_lock)
         {
@@ -79,12 +79,12 @@ internal sealed class SshDialogue
 
     private sealed class Turn(byte[] lastWord)
     {
-        public Heard Output { get; } = new(lastWord);
-        public Heard ErrorOutput { get; } = new(lastWord);
+        public ResponseBuffer Output { get; } = new(lastWord);
+        public ResponseBuffer ErrorOutput { get; } = new(lastWord);
         public Task Answered => Task.WhenAll(Output.Whole, ErrorOutput.Whole);
     }
 
-    private sealed class Heard(byte[] lastWord)
+    private sealed class ResponseBuffer(byte[] lastWord)
     {
         private readonly ArrayBufferWriter<byte> _bytes = new();
         private readonly TaskCompletionSource _whole = new(TaskCreationOptions.RunContinuationsAsynchronously);

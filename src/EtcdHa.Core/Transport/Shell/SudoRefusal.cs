@@ -9,15 +9,15 @@ internal static class SudoRefusal
     // so the terminal and account entries come before those password entries.
     private static readonly (string Said, EtcdError? Id)[] Refusals =
     [
-        ("account is locked", EtcdError.SudoAccountRefused),
-        ("Account expired or PAM config lacks", EtcdError.SudoAccountRefused),
-        ("Account or password is expired", EtcdError.SudoAccountRefused),
-        ("account validation failure", EtcdError.SudoAccountRefused),
-        ("Password expired, contact", EtcdError.SudoAccountRefused),
-        ("unable to change expired password", EtcdError.SudoAccountRefused),
-        ("try again", EtcdError.SudoPasswordWrong),
-        ("incorrect password attempt", EtcdError.SudoPasswordWrong),
-        ("incorrect authentication attempt", EtcdError.SudoPasswordWrong),
+        ("account is locked", EtcdError.SudoAccountRejected),
+        ("Account expired or PAM config lacks", EtcdError.SudoAccountRejected),
+        ("Account or password is expired", EtcdError.SudoAccountRejected),
+        ("account validation failure", EtcdError.SudoAccountRejected),
+        ("Password expired, contact", EtcdError.SudoAccountRejected),
+        ("unable to change expired password", EtcdError.SudoAccountRejected),
+        ("try again", EtcdError.SudoPasswordIncorrect),
+        ("incorrect password attempt", EtcdError.SudoPasswordIncorrect),
+        ("incorrect authentication attempt", EtcdError.SudoPasswordIncorrect),
         ("you must have a tty", EtcdError.SudoTerminalRequired),
         ("a terminal is required", EtcdError.SudoTerminalRequired),
         ("no tty present", EtcdError.SudoTerminalRequired),
@@ -41,9 +41,9 @@ internal static class SudoRefusal
             .. all.Where(l => l.Contains("sudo", StringComparison.Ordinal) || l.StartsWith("Sorry, user", StringComparison.Ordinal)),
         ];
         EtcdError? id = Refusals.FirstOrDefault(refusal => text.Contains(refusal.Said, StringComparison.Ordinal)).Id
-            ?? (askedTwice ? EtcdError.SudoPasswordWrong : null);
+            ?? (askedTwice ? EtcdError.SudoPasswordIncorrect : null);
         return id is { } known ? new EtcdSudoException(known, host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host }
-            : lines.Any(IsMissing) ? new EtcdSudoException(EtcdError.SudoMissing, host) { Subject = host }
+            : lines.Any(IsMissing) ? new EtcdSudoException(EtcdError.SudoNotFound, host) { Subject = host }
             : lines.Any(
                 line => line.StartsWith("sudo: ", StringComparison.Ordinal)
                     && !line.Contains("unable to resolve host", StringComparison.Ordinal))

@@ -89,7 +89,7 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
             if (problem is not null)
             {
                 cluster.Pipeline.WriteError(
-                    ErrorRecords.From(new EtcdStagingException(EtcdError.BackupNotCopied, backup.Path, problem), backup));
+                    ErrorRecords.From(new EtcdStagingException(EtcdError.BackupCopyFailed, backup.Path, problem), backup));
             }
         }
 

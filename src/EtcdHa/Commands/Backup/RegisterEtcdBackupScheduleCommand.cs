@@ -69,7 +69,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
         {
             // One schedule applies to all hosts.
             throw new EtcdTopologyException(
-                EtcdError.ClusterNotWhole, string.Join(", ", members), context.Topology, MyInvocation.MyCommand.Name)
+                EtcdError.AllMembersRequired, string.Join(", ", members), context.Topology, MyInvocation.MyCommand.Name)
             {
                 Subject = context.Topology,
             };

@@ -64,7 +64,7 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
     {
         if (KeepLast + KeepHourly + KeepDaily + KeepWeekly == 0)
         {
-            throw new EtcdStagingException(EtcdError.RetentionMissing, Path);
+            throw new EtcdStagingException(EtcdError.RetentionPolicyRequired, Path);
         }
     });
 
@@ -80,7 +80,7 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
         {
             var retention = new BackupRetention(KeepLast, KeepHourly, KeepDaily, KeepWeekly);
             IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_folder);
-            foreach (EtcdBackup backup in retention.Outdated(backups, Verify))
+            foreach (EtcdBackup backup in retention.SelectForDeletion(backups, Verify))
             {
                 if (await pipeline.ShouldProcessAsync($"{backup.Path} ({backup.Time:u}, {backup.Cluster})", "Remove the backup"))
                 {
@@ -103,7 +103,7 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
 
             bool Verify(EtcdBackup backup)
             {
-                bool isValid = BackupFiles.IsComplete(backup, cancellationToken);
+                bool isValid = BackupFiles.IsIntact(backup, cancellationToken);
                 if (!isValid)
                 {
                     string why = backup is { IsEncrypted: true, EncryptedSha256: null } ? "has no recorded hash" : "is damaged";

@@ -15,10 +15,10 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cmdlet checks every database page and the SHA-256 checksum at the end of the file. etcdctl snapshot status does not check that
 /// checksum.</para>
-/// <para>Integrity is Verified if the file is exactly what etcd wrote. Unsealed means that the database is intact but has no checksum, for
+/// <para>Integrity is Verified if the file is exactly what etcd wrote. NoChecksum means that the database is intact but has no checksum, for
 /// example because it was copied from a data directory. Invalid means that the file is damaged; Findings shows where.</para>
-/// <para>With -Topology, the cmdlet compares the snapshot with the running members' hash of the same revision. LiveProof is then Proven,
-/// Different or NoLongerPossible. NoLongerPossible means that the members have compacted that revision; it does not indicate a problem with
+/// <para>With -Topology, the cmdlet compares the snapshot with the running members' hash of the same revision. HashCheck is then Match,
+/// Mismatch or Compacted. Compacted means that the members have compacted that revision; it does not indicate a problem with
 /// the file.</para>
 /// <para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that host's etcd
 /// binary. It checks the hash and the keys, tests a write, and then stops and removes the temporary etcd.</para>
@@ -36,12 +36,12 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Compare snapshots with the running cluster</summary>
 /// <code>Test-EtcdSnapshot ./backups/*.db -Topology ./etcd.yaml</code>
-/// <para>LiveProof is Proven if the snapshot matches the data of the cluster.</para>
+/// <para>HashCheck is Match if the snapshot matches the data of the cluster.</para>
 /// </example>
 /// <example>
 /// <summary>Test that etcd starts from the newest backup</summary>
 /// <code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</code>
-/// <para>IsSameData is true if the temporary etcd returned the same data as the file contains.</para>
+/// <para>HasSameData is true if the temporary etcd returned the same data as the file contains.</para>
 /// </example>
 /// <example>
 /// <summary>Fail a script if a snapshot is not valid</summary>
@@ -54,7 +54,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
 {
     private const string ByPath = "Path";
     private const string ByLiteralPath = "LiteralPath";
-    private const int HostsAtOnce = 32;
+    private const int ThrottleLimit = 32;
 
     private readonly List<string> _files = [];
     private string _staging = "";
@@ -94,7 +94,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     public PSCredential? Credential { get; set; }
 
     /// <summary>
-    /// Returns one Boolean instead of rows. It is $true if every file is verified, LiveProof is not Different (with -Topology), and etcd
+    /// Returns one Boolean instead of rows. It is $true if every file is verified, HashCheck is not Mismatch (with -Topology), and etcd
     /// returned the snapshot's data (with -Boot).
     /// </summary>
     [Parameter]
@@ -119,7 +119,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         {
             if (Boot && Topology is null)
             {
-                throw new EtcdTopologyException(EtcdError.BootWithoutLive);
+                throw new EtcdTopologyException(EtcdError.BootRequiresTopology);
             }
 
             if (Topology is not null && Member is not null && !Topology.Members.Any(m => m.Name.Equals(Member, StringComparison.OrdinalIgnoreCase)))
@@ -143,7 +143,7 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
             var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, null, null));
             EtcdTopology topology = RecordedFields.Resolve(Topology, _staging);
             await using var cluster = new ClusterWork(
-                topology, topology.Members, _staging, HostsAtOnce, "Querying members", pipeline, SshParameters.Connector(pipeline, null),
+                topology, topology.Members, _staging, ThrottleLimit, "Querying members", pipeline, SshParameters.Connector(pipeline, null),
                 targets);
             ClusterView view = await cluster.Context.ObserveAsync([], cancellationToken);
             Task<EtcdSnapshot> Compare(EtcdSnapshot snapshot) => SnapshotVerifier.CompareAsync(
@@ -183,10 +183,10 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                     await pipeline.AttemptAsync(path, async () => snapshot = snapshot with { Boot = await boot(snapshot) });
                 }
 
-                isVerified = snapshot is { Integrity: EtcdSnapshotIntegrity.Verified, LiveProof: not EtcdSnapshotProof.Different }
-                    && (boot is null || snapshot.Boot is { IsSameData: true });
+                isVerified = snapshot is { Integrity: EtcdSnapshotIntegrity.Verified, HashCheck: not EtcdSnapshotHashCheck.Mismatch }
+                    && (boot is null || snapshot.Boot is { HasSameData: true });
                 pipeline.WriteObjects(Quiet ? [] : [snapshot]);
-                if (Explain(snapshot.LiveProof) is { } explained)
+                if (Explain(snapshot.HashCheck) is { } explained)
                 {
                     pipeline.WriteWarning($"{path}: {explained}");
                 }
@@ -199,18 +199,18 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     private EtcdMember HostOf(ClusterView view)
     {
         IReadOnlyList<EtcdMember> members = view.Quorum.Topology.Members;
-        string? calm = view.Quorum.Members.Where(m => m is { Service: EtcdMemberService.Serving, Member: not null })
+        string? calm = view.Quorum.Members.Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
             .MinBy(m => m.IsLeader)?.Member?.Name;
         return members.FirstOrDefault(m => m.Name.Equals(Member ?? calm, StringComparison.OrdinalIgnoreCase)) ?? members[0];
     }
 
-    private static string? Explain(EtcdSnapshotProof verification) => verification switch
+    private static string? Explain(EtcdSnapshotHashCheck verification) => verification switch
     {
-        EtcdSnapshotProof.Different => "The members have different data at the snapshot's revision. The snapshot is from another "
+        EtcdSnapshotHashCheck.Mismatch => "The members have different data at the snapshot's revision. The snapshot is from another "
             + "cluster, or a member is corrupt. Run Compare-EtcdData to check the members.",
-        EtcdSnapshotProof.NoLongerPossible => "The members have compacted the snapshot's revision, so it cannot be compared. "
+        EtcdSnapshotHashCheck.Compacted => "The members have compacted the snapshot's revision, so it cannot be compared. "
             + "Backup-EtcdCluster makes this comparison when it creates a backup.",
-        EtcdSnapshotProof.Unknown => "No member returned a hash for the snapshot's revision. Run Test-EtcdClusterHealth to check them.",
+        EtcdSnapshotHashCheck.Unknown => "No member returned a hash for the snapshot's revision. Run Test-EtcdClusterHealth to check them.",
         _ => null,
     };
 }

@@ -11,9 +11,9 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>A rotation has three phases. Each phase starts only after test connections with a client certificate from each CA give the
 /// expected result on every member.</para>
-/// <para>Trust creates a new CA and makes every member trust both CAs. The members restart one at a time, the leader last.</para>
-/// <para>Leaves reissues all member certificates from the new CA, without a restart.</para>
-/// <para>Drop makes every member trust only the new CA, with another restart, and deletes the key of the old CA.</para>
+/// <para>TrustBoth creates a new CA and makes every member trust both CAs. The members restart one at a time, the leader last.</para>
+/// <para>Reissue reissues all member certificates from the new CA, without a restart.</para>
+/// <para>RemoveOldCa makes every member trust only the new CA, with another restart, and deletes the key of the old CA.</para>
 /// <para>A rotation starts only if the cluster is healthy. The cmdlet first saves a verified snapshot in the staging folder. The snapshot
 /// contains every secret of the cluster. At the end, the cmdlet verifies that all members have the same data.</para>
 /// <para>Progress is recorded in the staging folder. To resume an interrupted or failed rotation, run the same command on any workstation
@@ -29,11 +29,11 @@ namespace EtcdHa.Commands;
 /// not a static pod, the rotation stops so that you can restart it yourself. An API server trusts the old CA until its first restart after
 /// the third phase (Update-EtcdExternalConfig -Restart).</para>
 /// <para>Other clients must trust the new CA before the second phase, and must have a certificate from it before the third phase. Use
-/// -Phase Trust to get the new CA first.</para>
+/// -Phase TrustBoth to get the new CA first.</para>
 /// <para>The cmdlet reports connected clients by address, and an API server on a member's host by that host. It refuses to run the second
 /// or third phase until each client is named with -KnownClient or listed in the topology. After the third phase has started, the same
 /// applies to -Undo. If the topology lists no control plane hosts, a warning says so.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdAuthorityUpdate for each phase and member. A failed run is a terminating
+/// <para>The result is one EtcdOperation. Its Details are one EtcdCaRotationResult for each phase and member. A failed run is a terminating
 /// error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_RotateCa.</para>
 /// </remarks>
@@ -44,7 +44,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Rotate the CA one phase at a time</summary>
-/// <code>$topology | Update-EtcdCertificateAuthority -Phase Trust</code>
+/// <code>$topology | Update-EtcdCertificateAuthority -Phase TrustBoth</code>
 /// <para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Phase.</para>
 /// </example>
 /// <example>
@@ -65,7 +65,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     /// The phase to run: either the phase that was started last, or the next phase. By default, all remaining phases run.
     /// </summary>
     [Parameter(ParameterSetName = Forward)]
-    public EtcdAuthorityPass Phase { get; set; }
+    public EtcdCaRotationPhase Phase { get; set; }
 
     /// <summary>The key algorithm of the new CA, such as ECDSA-P256. The other certificates use the algorithm in the topology.</summary>
     [Parameter(ParameterSetName = Forward), KeyAlgorithmTransformation, PSDefaultValue(Help = "from the topology")]

@@ -24,8 +24,8 @@ namespace EtcdHa.Commands;
 /// hosts; a host reports only whether a key matches its certificate.</para>
 /// <para>A host that cannot be inspected causes an error. A member that does not respond is returned as a row. Neither delays the other
 /// results for longer than -Timeout.</para>
-/// <para>State is the most severe of the Findings, such as Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch or ServedDiffers.
-/// ServedDiffers means that the file was renewed but the process still presents another certificate.</para>
+/// <para>State is the most severe of the Findings, such as Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch or ServedMismatch.
+/// ServedMismatch means that the file was renewed but the process still presents another certificate.</para>
 /// <para>etcd checks certificates only when a connection is opened. A cluster with expired certificates can therefore stay healthy until
 /// its members reconnect.</para>
 /// <para>See about_EtcdHa_RenewExpiredCertificates.</para>
@@ -46,7 +46,7 @@ namespace EtcdHa.Commands;
 /// <para>Returns $true if every certificate is valid and none expires within 30 days.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdCertificate", DefaultParameterSetName = Rows)]
-[OutputType(typeof(EtcdFoundCertificate), ParameterSetName = [Rows])]
+[OutputType(typeof(EtcdCertificateStatus), ParameterSetName = [Rows])]
 [OutputType(typeof(bool), ParameterSetName = [OneBoolean])]
 public sealed class GetEtcdCertificateCommand : SshCommand
 {
@@ -87,8 +87,8 @@ public sealed class GetEtcdCertificateCommand : SshCommand
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
         ISshConnector connector = Connector(pipeline);
-        var review = new CertificateReview(DateTimeOffset.UtcNow, Within ?? CertificateReview.Month);
-        ConcurrentBag<EtcdFoundCertificate> found = [];
+        var review = new CertificateReview(DateTimeOffset.UtcNow, Within ?? CertificateReview.ExpiryWarningPeriod);
+        ConcurrentBag<EtcdCertificateStatus> found = [];
         Place[] places =
             [.. members.GroupBy(w => (w.Topology, w.StagingPath)).SelectMany(cluster => Places([.. cluster], review, found.Add))];
         if (members.Any(w => w.Topology.ControlPlaneHosts().Count == 0))
@@ -123,7 +123,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 Interlocked.Increment(ref seen);
             },
             cancellationToken);
-        EtcdFoundCertificate[] rows =
+        EtcdCertificateStatus[] rows =
         [
             .. found.Where(row => (Within is null && !Quiet) || row.State != EtcdCertificateState.Ok)
                 .OrderBy(row => row.NotAfter).ThenBy(row => row.Member?.Name, StringComparer.Ordinal)
@@ -133,10 +133,10 @@ public sealed class GetEtcdCertificateCommand : SshCommand
     }
 
     // Returns the locations of a cluster's certificates: the staging folder, the members, and the control plane hosts.
-    private IEnumerable<Place> Places(MemberWork[] members, CertificateReview review, Action<EtcdFoundCertificate> found)
+    private IEnumerable<Place> Places(MemberWork[] members, CertificateReview review, Action<EtcdCertificateStatus> found)
     {
         (EtcdTopology topology, string staging) = (members[0].Topology, members[0].StagingPath);
-        var row = new EtcdFoundCertificate
+        var row = new EtcdCertificateStatus
         {
             Topology = topology,
             StagingPath = staging,
@@ -151,9 +151,9 @@ public sealed class GetEtcdCertificateCommand : SshCommand
                 StagingContent.Certificates(row, members.Select(w => w.Member), review).ToList().ForEach(found);
                 return Task.CompletedTask;
             }),
-            .. members.Select(w => w.Member).Select(member => new Place(member.Name, inspector => inspector.AtMemberAsync(
+            .. members.Select(w => w.Member).Select(member => new Place(member.Name, inspector => inspector.InspectMemberAsync(
                 row with { Member = member }, () => Targets.Resolve(member, topology), directFirst: !topology.ThroughSsh, found))),
-            .. topology.ControlPlaneHosts().Select(target => new Place(target.ToString(), inspector => inspector.AtApiServerAsync(
+            .. topology.ControlPlaneHosts().Select(target => new Place(target.ToString(), inspector => inspector.InspectApiServerAsync(
                 row, Targets.Resolve(target, topology), found))),
         ];
     }

@@ -34,7 +34,7 @@ public sealed class NewEtcdCertificateRequestCommand : MemberCommand
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
-        CertificateReplacement replacement = Reissue ? CertificateReplacement.Wrong : CertificateReplacement.None;
+        CertificateReplacement replacement = Reissue ? CertificateReplacement.Invalid : CertificateReplacement.None;
         Task<IReadOnlyList<EtcdCertificateRequest>> MakeAsync(MemberWork work)
             => new StagingFolder(work.StagingPath).Requests(work.Topology, work.Member).EnsureAsync(replacement, cancellationToken);
         foreach ((MemberWork work, Task<IReadOnlyList<EtcdCertificateRequest>> making) in members.Select(w => (w, MakeAsync(w))).ToArray())

@@ -52,7 +52,7 @@ public sealed class NewEtcdCertificateSetCommand : MemberCommand
                 pipeline.WriteWarning(warning);
             }
 
-            CertificateReplacement replacement = Reissue ? CertificateReplacement.Wrong : CertificateReplacement.None;
+            CertificateReplacement replacement = Reissue ? CertificateReplacement.Invalid : CertificateReplacement.None;
             foreach ((MemberWork work, Task<EtcdCertificateSet> set) in folder
                 .Select(w => (w, staging.Certificates(w.Topology, w.Member, now).EnsureAsync(replacement, cancellationToken))).ToArray())
             {

@@ -75,11 +75,11 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
     {
         ISshConnector connector = Connector(pipeline);
         KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyStore.LoadKubeadmConfig(_kubeadmConfig);
-        int right = 0;
+        int valid = 0;
         IGrouping<EtcdTopology, EtcdMember>[] clusters = [.. members.GroupBy(w => w.Topology, w => w.Member)];
         foreach (IGrouping<EtcdTopology, EtcdMember> cluster in clusters)
         {
-            int told = 0;
+            int reported = 0;
             await HostFanOut.RunAsync(
                 pipeline,
                 "Inspecting the control plane",
@@ -90,26 +90,26 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
                 {
                     ResolvedSshTarget target = Targets.Resolve(host, cluster.Key);
                     await using HostSession session = await HostSession.OpenAsync(connector, target, null, token, output.Log);
-                    (_, IReadOnlyList<EtcdExternalEndpoint> rows) = await ControlPlaneInspector.OfApiServerAsync(
+                    (_, IReadOnlyList<EtcdExternalEndpoint> rows) = await ControlPlaneInspector.InspectApiServerAsync(
                         session, cluster.Key, token);
                     string? kubeadm = file?.Text ?? (await session.QueryAsync(KubeadmConfigMap.Query, token))?.Text;
 
                     // All hosts share one kubeadm configuration, so report it only once.
-                    if (kubeadm is not null && Interlocked.Exchange(ref told, 1) == 0)
+                    if (kubeadm is not null && Interlocked.Exchange(ref reported, 1) == 0)
                     {
                         string source = file?.Source ?? KubeadmConfigMap.Name;
-                        rows = [.. rows, .. await ControlPlaneInspector.OfKubeadmAsync(session, cluster.Key, kubeadm, source, token)];
+                        rows = [.. rows, .. await ControlPlaneInspector.InspectKubeadmConfigAsync(session, cluster.Key, kubeadm, source, token)];
                     }
 
-                    rows = [.. rows.Where(r => r.EndpointOf is null || cluster.Contains(r.EndpointOf))];
-                    Interlocked.Add(ref right, rows.All(r => r.State == EtcdExternalState.Ok) ? 1 : 0);
+                    rows = [.. rows.Where(r => r.EndpointMember is null || cluster.Contains(r.EndpointMember))];
+                    Interlocked.Add(ref valid, rows.All(r => r.State == EtcdExternalState.Ok) ? 1 : 0);
                     if (!Quiet)
                     {
                         output.WriteAll(rows);
                     }
                 },
                 cancellationToken);
-            if (told == 0)
+            if (reported == 0)
             {
                 pipeline.WriteWarning(
                     "No host could read the kubeadm configuration with kubectl. Use -KubeadmConfigPath to check a file instead.");
@@ -118,7 +118,7 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
 
         if (Quiet)
         {
-            pipeline.WriteObject(right == clusters.Sum(cluster => cluster.Key.ControlPlaneHosts().Count));
+            pipeline.WriteObject(valid == clusters.Sum(cluster => cluster.Key.ControlPlaneHosts().Count));
         }
     }
 }

@@ -46,7 +46,7 @@ public abstract class ClusterCommand : SshCommand
             }
         }
 
-        if (Verdict(failed) is { } verdict)
+        if (FinalResult(failed) is { } verdict)
         {
             pipeline.WriteObject(verdict);
         }
@@ -56,5 +56,5 @@ public abstract class ClusterCommand : SshCommand
     private protected abstract Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken);
 
     /// <summary>Returns the object to write after all clusters, or null.</summary>
-    private protected virtual object? Verdict(int failedClusters) => null;
+    private protected virtual object? FinalResult(int failedClusters) => null;
 }

@@ -27,7 +27,7 @@ internal sealed class ClusterWork(
     ISshConnector connector,
     SshTargetResolver targets) : IAsyncDisposable
 {
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, HostProgress.Child> _progress = [];
     private readonly HostProgress _parent = new(pipeline, activity, members.Count, TimeProvider.System);
@@ -62,7 +62,7 @@ internal sealed class ClusterWork(
         await guard.CheckAsync(cancellationToken);
         if (run is not null)
         {
-            await guard.SettleAsync(RunOf(run.On(topology)), cancellationToken);
+            await guard.FinishBookkeepingAsync(RunOf(run.On(topology)), cancellationToken);
         }
 
         topology = guard.Topology;
@@ -175,7 +175,7 @@ internal sealed class ClusterWork(
     public Task<IReadOnlyList<ControlPlaneCheck>> CheckControlPlaneAsync(CancellationToken cancellationToken)
         => ControlPlaneCheck.RunAsync(topology, connector, targets, TimeSpan.FromSeconds(30), DateTimeOffset.UtcNow, cancellationToken);
 
-    private EtcdClusterClient NewClient() => new(new SshAccess(connector, targets).ProbeFor(topology), Hosts, stagingPath, AnswerTime);
+    private EtcdClusterClient NewClient() => new(new SshAccess(connector, targets).ProbeFor(topology), Hosts, stagingPath, ResponseTimeout);
 
     private void Report(EtcdMember? member, string text)
     {

@@ -43,7 +43,7 @@ public abstract class HostCommand : SshCommand
                     output.Log.Verbose($"{work.Member}: {notice}");
                 }
 
-                output.Log.Verbose($"{work.Member}: {Reaching(target)}");
+                output.Log.Verbose($"{work.Member}: {ConnectionMessage(target)}");
                 if (await guarded[(work.Topology, work.StagingPath)].Value is not { } cluster)
                 {
                     return;
@@ -64,11 +64,11 @@ public abstract class HostCommand : SshCommand
                     throw;
                 }
 
-                await session.EndEarlierRunAsync(token);
+                await session.CleanUpInterruptedRunAsync(token);
                 Interlocked.Increment(ref succeeded);
             },
             cancellationToken);
-        if (Verdict(members.Count - succeeded) is { } verdict)
+        if (FinalResult(members.Count - succeeded) is { } verdict)
         {
             pipeline.WriteObject(verdict);
         }
@@ -98,5 +98,5 @@ public abstract class HostCommand : SshCommand
     private protected abstract Task RunAsync(MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken);
 
     /// <summary>Returns the object to write after all hosts, or null.</summary>
-    private protected virtual object? Verdict(int failedHosts) => null;
+    private protected virtual object? FinalResult(int failedHosts) => null;
 }

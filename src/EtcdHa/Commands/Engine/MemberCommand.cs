@@ -63,7 +63,7 @@ public abstract class MemberCommand : AsyncCmdlet
     private protected virtual bool IsPerTopology => false;
 
     /// <summary>Whether an invalid topology causes a non-terminating error, so that the other topologies are still processed.</summary>
-    private protected virtual bool GoesOnWithOthers => false;
+    private protected virtual bool ContinuesOnError => false;
 
     /// <summary>The identity of this command's run on the hosts.</summary>
     private protected RunIdentity ThisRun => _run!;
@@ -85,7 +85,7 @@ public abstract class MemberCommand : AsyncCmdlet
     /// <inheritdoc/>
     protected sealed override void ProcessRecord()
     {
-        if (GoesOnWithOthers)
+        if (ContinuesOnError)
         {
             this.Attempt(Topology, Take);
         }
@@ -107,12 +107,12 @@ public abstract class MemberCommand : AsyncCmdlet
             // An earlier step sends one or more results per member. Confirm each member only once.
             if (_seen.Add((topology, staging, IsPerTopology ? null : member)))
             {
-                Ask(new MemberWork(topology, member, staging));
+                Confirm(new MemberWork(topology, member, staging));
             }
         }
     }
 
-    private void Ask(MemberWork work)
+    private void Confirm(MemberWork work)
     {
         string? target = null;
         try

@@ -31,7 +31,7 @@ public abstract class StepCommand : ClusterCommand
             try
             {
                 ResolvedSshTarget target = cluster.Hosts.TargetOf(member);
-                target.Notices.Append(Reaching(target)).ToList().ForEach(text => cluster.Pipeline.WriteVerbose($"{member}: {text}"));
+                target.Notices.Append(ConnectionMessage(target)).ToList().ForEach(text => cluster.Pipeline.WriteVerbose($"{member}: {text}"));
             }
             catch (EtcdHaException)
             {

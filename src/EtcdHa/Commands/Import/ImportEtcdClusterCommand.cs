@@ -134,7 +134,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
             }
             else
             {
-                ImportedStaging.RequireFree(_staging);
+                ImportedStaging.RequireEmptyOrImported(_staging);
             }
         });
         base.ProcessRecord();
@@ -151,7 +151,7 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     {
         EtcdTopology known = Refresh ? RecordedFields.FromFile(Topology, _staging) : Topology ?? KnownOf(SshTarget, Credential?.UserName);
         var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
-        ISshConnector connector = _connections!.Through(hops => SshParameters.Connector(pipeline, hops));
+        ISshConnector connector = _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
         var importer = new ClusterImporter(known, connector, targets, new EtcdHealthClient(), ThrottleLimit);
         ImportedCluster? found;
         await using (var work = new ClusterWork(

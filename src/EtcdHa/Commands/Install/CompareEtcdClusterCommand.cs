@@ -65,7 +65,7 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
                 cluster.Events.HostFailed(member, error);
             },
         };
-        if (new StagedRotation(new(cluster.StagingPath)).Begun is { } pass)
+        if (new StagedRotation(new(cluster.StagingPath)).CurrentPhase is { } pass)
         {
             cluster.Pipeline.WriteWarning($"A CA rotation is in progress in {cluster.Topology}, in phase {pass}. "
                 + "Run Update-EtcdCertificateAuthority to finish it, or add -Undo to roll it back.");
@@ -77,5 +77,5 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
         cluster.Pipeline.WriteObjects(Quiet ? [] : differences);
     }
 
-    private protected override object? Verdict(int failedClusters) => Quiet ? _isSame && failedClusters == 0 : null;
+    private protected override object? FinalResult(int failedClusters) => Quiet ? _isSame && failedClusters == 0 : null;
 }

@@ -33,7 +33,7 @@ namespace EtcdHa.Commands;
 /// <para>Runs kubeadm config images list on the host. Give the tag to New-EtcdTopology as -ImageTag.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdImage", DefaultParameterSetName = ByTopology)]
-[OutputType(typeof(EtcdContainerImage))]
+[OutputType(typeof(EtcdImageReference))]
 public sealed class GetEtcdImageCommand : AsyncCmdlet
 {
     private const string ByTopology = "Topology";
@@ -110,17 +110,17 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     private protected override async Task ProcessRecordAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
         using var connections = new SshConnectionPool();
-        ISshConnector connector = connections.Through(hops => SshParameters.Connector(pipeline, hops));
+        ISshConnector connector = connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
         ResolvedSshTarget target = new SshTargetResolver(SshEnvironment.Current()).Resolve(From);
         foreach (string? version in (string?[]?)KubernetesVersion ?? [null])
         {
-            IReadOnlyList<EtcdContainerImage> images = await HostKubeadm.ImagesAsync(
+            IReadOnlyList<EtcdImageReference> images = await HostKubeadm.ImagesAsync(
                 connector, target, version is null ? null : Core.Spec.Releases.KubernetesVersion.Parse(version), cancellationToken);
             pipeline.WriteObjects(images.Where(IsDesired));
         }
     }
 
-    private bool IsDesired(EtcdContainerImage image) => KubeadmImages.IsEtcd(image) ? !(All && ExternalEtcd) : All;
+    private bool IsDesired(EtcdImageReference image) => KubeadmImages.IsEtcd(image) ? !(All && ExternalEtcd) : All;
 
     private void Write(EtcdTopology topology, object target)
     {

@@ -37,7 +37,7 @@ public sealed class GetEtcdPlanCommand : PlanCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         var planner = new ClusterPlanner(cluster.Context);
-        Planned planned = await planner.PlanAsync(cluster.Request(Settings), cancellationToken);
+        PlanningResult planned = await planner.PlanAsync(cluster.Request(Settings), cancellationToken);
         if (planned.Plan is { } plan)
         {
             foreach (string warning in plan.Warnings)

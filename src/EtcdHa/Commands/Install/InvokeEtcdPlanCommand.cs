@@ -106,7 +106,7 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
     private protected override async Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
     {
         var targets = new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
-        ISshConnector connector = _connections!.Through(hops => SshParameters.Connector(pipeline, hops));
+        ISshConnector connector = _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
         foreach (EtcdPlan plan in _plans)
         {
             EtcdMember[] members = [.. plan.Hosts.Select(h => h.Member)];

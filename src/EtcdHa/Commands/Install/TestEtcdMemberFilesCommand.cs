@@ -59,7 +59,7 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
         }
     }
 
-    private protected override object? Verdict(int failedHosts) => Quiet ? failedHosts == 0 && _wrong == 0 : null;
+    private protected override object? FinalResult(int failedHosts) => Quiet ? failedHosts == 0 && _wrong == 0 : null;
 
     private static ExpectedFiles ExpectedFilesOf(MemberWork work) => StagedMember.Expect(work.StagingPath, work.Topology, work.Member);
 }

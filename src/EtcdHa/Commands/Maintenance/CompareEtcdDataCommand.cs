@@ -15,7 +15,7 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Repair a member whose data differs</summary>
-/// <code>$topology | Compare-EtcdData | Where-Object State -eq Differs | Repair-EtcdMember</code>
+/// <code>$topology | Compare-EtcdData | Where-Object State -eq Inconsistent | Repair-EtcdMember</code>
 /// <para>Prompts for confirmation before the repair.</para>
 /// </example>
 [Cmdlet(VerbsData.Compare, "EtcdData")]

@@ -36,8 +36,8 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        var watch = new ClusterObserver(cluster.Topology, cluster.Etcd, cluster.Hosts, TimeProvider.System);
-        ClusterView view = await watch.ObserveAsync([], cancellationToken);
+        var observer = new ClusterObserver(cluster.Topology, cluster.Etcd, cluster.Hosts, TimeProvider.System);
+        ClusterView view = await observer.ObserveAsync([], cancellationToken);
         if (view.Quorum.Leader == To && To is not null)
         {
             cluster.Pipeline.WriteObject(view.Quorum with { StagingPath = cluster.StagingPath });
@@ -49,7 +49,7 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
         if (await cluster.Pipeline.ShouldProcessAsync(leader, effect))
         {
             await LeaderMove.RunAsync(cluster.Etcd, view, [], To, cluster.Pipeline.WriteVerbose, cancellationToken);
-            ClusterView after = await watch.ObserveAsync([], cancellationToken);
+            ClusterView after = await observer.ObserveAsync([], cancellationToken);
             cluster.Pipeline.WriteObject(after.Quorum with { StagingPath = cluster.StagingPath });
         }
     }

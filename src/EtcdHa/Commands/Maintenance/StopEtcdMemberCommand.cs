@@ -49,7 +49,7 @@ public sealed class StopEtcdMemberCommand : ProcedureCommand
     {
         if (Member is null)
         {
-            throw new EtcdTopologyException(EtcdError.MemberNotNamed, topology);
+            throw new EtcdTopologyException(EtcdError.MemberRequired, topology);
         }
     }
 

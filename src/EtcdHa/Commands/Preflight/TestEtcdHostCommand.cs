@@ -93,7 +93,7 @@ public sealed class TestEtcdHostCommand : SshCommand
         ];
         var options = new PreflightOptions(Generator, StaleData, SkipDiskLatency);
         ISshConnector connector = Connector(pipeline);
-        int fit = 0;
+        int passed = 0;
         await HostFanOut.RunAsync(
             pipeline,
             "Inspecting hosts",
@@ -111,14 +111,14 @@ public sealed class TestEtcdHostCommand : SshCommand
 
                 if (rows.All(r => r.Severity != EtcdCheckSeverity.Error))
                 {
-                    Interlocked.Increment(ref fit);
+                    Interlocked.Increment(ref passed);
                 }
             },
             cancellationToken,
             "clusters");
         if (Quiet)
         {
-            pipeline.WriteObject(fit == clusters.Length);
+            pipeline.WriteObject(passed == clusters.Length);
         }
     }
 
@@ -139,7 +139,7 @@ public sealed class TestEtcdHostCommand : SshCommand
             member =>
             {
                 ResolvedSshTarget target = Targets.Resolve(member, topology);
-                foreach (string text in target.Notices.Append(Reaching(target)))
+                foreach (string text in target.Notices.Append(ConnectionMessage(target)))
                 {
                     output.Log.Verbose($"{member}: {text}");
                 }

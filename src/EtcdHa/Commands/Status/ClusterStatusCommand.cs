@@ -46,7 +46,7 @@ public abstract class ClusterStatusCommand : SshCommand
     private protected sealed override string? Effect => null;
     private protected sealed override StagingUse Staging => StagingUse.None;
     private protected sealed override bool IsPerTopology => true;
-    private protected sealed override bool GoesOnWithOthers => true;
+    private protected sealed override bool ContinuesOnError => true;
 
     private protected sealed override void Begin()
     {
@@ -57,9 +57,9 @@ public abstract class ClusterStatusCommand : SshCommand
     }
 
     /// <summary>Queries all clusters.</summary>
-    /// <param name="tell">Called for each cluster as soon as it has responded or failed.</param>
+    /// <param name="report">Called for each cluster as soon as it has responded or failed.</param>
     private protected async Task QueryAsync(
-        IReadOnlyList<MemberWork> clusters, Action<EtcdClusterStatus> tell, IPipeline pipeline, CancellationToken cancellationToken)
+        IReadOnlyList<MemberWork> clusters, Action<EtcdClusterStatus> report, IPipeline pipeline, CancellationToken cancellationToken)
     {
         List<EtcdBackup> backups = [];
         foreach (string folder in _backupFolders)
@@ -69,12 +69,12 @@ public abstract class ClusterStatusCommand : SshCommand
 
         // Use a separate pool. The pipeline's connections stay open until it ends, and there could be thousands.
         using var connections = new SshConnectionPool(keepsIdle: false);
-        ISshConnector ssh = connections.Through(hops => SshParameters.Connector(pipeline, hops));
+        ISshConnector ssh = connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
         ClusterStatusReader ReaderOf(EtcdTopology topology) => new(
             ssh, ThroughSsh || topology.ThroughSsh, Targets, backups, Timeout, TimeProvider.System);
         await HostFanOut.RunAsync(
             pipeline, "Querying clusters", clusters, cluster => cluster.Topology.ToString(), ThrottleLimit,
-            async (cluster, _, token) => tell(await ReaderOf(cluster.Topology).ReadAsync(cluster.Topology, cluster.StagingPath, token)),
+            async (cluster, _, token) => report(await ReaderOf(cluster.Topology).ReadAsync(cluster.Topology, cluster.StagingPath, token)),
             cancellationToken, unit: "clusters");
     }
 }

@@ -48,7 +48,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
 {
     private const string OfRun = "Run";
 
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
     private readonly List<EtcdRun?> _runs = [];
     private readonly List<EtcdBackup> _backups = [];
@@ -139,7 +139,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         _topology ??= topology;
         if (!ReferenceEquals(_topology, topology))
         {
-            throw new EtcdTopologyException(EtcdError.ReportOfSeveralClusters, _path) { Subject = topology };
+            throw new EtcdTopologyException(EtcdError.SingleClusterRequired, _path) { Subject = topology };
         }
     }
 
@@ -168,7 +168,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         ClusterReport report = await reporter.MakeAsync(
             request,
             run,
-            credentials is null ? null : token => probe.CheckAllAsync(cluster.Topology, new EtcdAccess(credentials, AnswerTime), token),
+            credentials is null ? null : token => probe.CheckAllAsync(cluster.Topology, new EtcdAccess(credentials, ResponseTimeout), token),
             problem,
             Origin,
             cancellationToken);

@@ -30,12 +30,12 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
 
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
-        var watch = new ClusterObserver(cluster.Topology, cluster.Etcd, cluster.Hosts, TimeProvider.System);
-        ClusterView view = await watch.ObserveAsync(cluster.Topology.Members, cancellationToken);
+        var observer = new ClusterObserver(cluster.Topology, cluster.Etcd, cluster.Hosts, TimeProvider.System);
+        ClusterView view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
         if (view.Hosts.Count < cluster.Topology.Members.Count)
         {
             // Observe again, because an SSH login can take longer than one observation.
-            view = await watch.ObserveAsync(cluster.Topology.Members, cancellationToken);
+            view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
         }
 
         cluster.Pipeline.WriteObjects(

@@ -126,7 +126,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         {
             if (MyInvocation.BoundParameters.ContainsKey(nameof(Client)) && (CertificatePath ?? KeyPath) is { } named)
             {
-                throw new EtcdCertificateException(EtcdError.HealthClientContradiction, Client) { Subject = named };
+                throw new EtcdCertificateException(EtcdError.ClientParameterConflict, Client) { Subject = named };
             }
 
             string? Absolute(string? path) => FilePaths.NewOrNull(this, path);
@@ -221,7 +221,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             pipeline.WriteWarning(row.Warning);
         }
 
-        foreach (EtcdEndpointHealth row in rows.Where(r => r.CertificateNotAfter < DateTimeOffset.UtcNow + CertificateReview.Month))
+        foreach (EtcdEndpointHealth row in rows.Where(r => r.CertificateNotAfter < DateTimeOffset.UtcNow + CertificateReview.ExpiryWarningPeriod))
         {
             pipeline.WriteWarning(
                 $"{row.Member}: its server certificate expires {Display.Moment(row.CertificateNotAfter!.Value)}. "
@@ -239,7 +239,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         {
             string reasons = string.Join("; ", rows.Where(r => !r.Healthy).Select(r => $"{r.Member}: {r.Error}"));
             pipeline.WriteError(ErrorRecords.From(
-                new EtcdTimeoutException(EtcdError.ClusterNotHealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology },
+                new EtcdTimeoutException(EtcdError.ClusterUnhealthy, Timeout.TotalSeconds, reasons) { Subject = rows[0].Topology },
                 null));
         }
     }

@@ -4,8 +4,8 @@ namespace EtcdHa.Commands;
 
 /// <summary>Checks whether you can restart, stop, add or remove members without losing the quorum.</summary>
 /// <remarks>
-/// <para>Every command that disrupts a member runs this same check. Go means that the step is safe now. Wait means that a condition that
-/// might be temporary blocks it. No means that it is not safe. Members that could not be queried do not count toward the quorum. The cmdlet
+/// <para>Every command that disrupts a member runs this same check. Allow means that the step is safe now. Wait means that a condition that
+/// might be temporary blocks it. Deny means that it is not safe. Members that could not be queried do not count toward the quorum. The cmdlet
 /// changes nothing.</para>
 /// <para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, it evaluates each member
 /// separately. -Step Add needs no member.</para>
@@ -45,14 +45,14 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         ClusterView view = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
-        Disruption[] asked = Step == EtcdQuorumStep.Add ? [new(Step, [])]
+        Disruption[] requested = Step == EtcdQuorumStep.Add ? [new(Step, [])]
             : Member is null ? [.. cluster.Members.Select(m => new Disruption(Step, m))]
             : [new(Step, cluster.Members)];
-        asked = await Task.WhenAll(asked.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
-        EtcdQuorumDecision[] decisions = [.. asked.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
+        requested = await Task.WhenAll(requested.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
+        EtcdQuorumDecision[] decisions = [.. requested.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
         _isAllowed &= decisions.All(d => d.IsAllowed);
         cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);
     }
 
-    private protected override object? Verdict(int failedClusters) => Quiet ? _isAllowed && failedClusters == 0 : null;
+    private protected override object? FinalResult(int failedClusters) => Quiet ? _isAllowed && failedClusters == 0 : null;
 }

@@ -12,7 +12,7 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet reads the host keys without logging in, and never writes to known_hosts. It returns one object for each key (Ed25519,
 /// ECDSA and RSA), with its SHA-256 fingerprint and its status in known_hosts: Known, Unknown, Changed, Revoked or, for a certificate,
 /// Invalid.</para>
-/// <para>A host certificate is returned as an additional object. AuthorityFingerprint identifies its CA. Principals, ValidAfter and
+/// <para>A host certificate is returned as an additional object. CaFingerprint identifies its CA. Principals, ValidAfter and
 /// ValidBefore show for which hosts and when it is valid. Problem shows why it is not accepted, if applicable. Its KnownHostsLine trusts
 /// the CA, not only one key, so first get the CA's fingerprint from its owner.</para>
 /// <para>The keys are received over the network and are not verified. Before you add a KnownHostsLine to known_hosts, compare the
@@ -84,7 +84,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     {
         var resolver = new SshTargetResolver(SshEnvironment.Current());
         using var connections = new SshConnectionPool();
-        ISshConnector hops = connections.Through(own => SshParameters.Connector(pipeline, own));
+        ISshConnector hops = connections.CreateConnector(own => SshParameters.Connector(pipeline, own));
         await HostFanOut.RunAsync(
             pipeline,
             "Getting SSH host keys",

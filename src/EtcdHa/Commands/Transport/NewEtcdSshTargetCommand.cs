@@ -177,7 +177,7 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
         if (contradiction)
         {
             this.Terminate(
-                ErrorRecords.From(new EtcdTopologyException(EtcdError.HostKeyPolicyContradiction, HostKeyPolicy), HostKeyPolicy));
+                ErrorRecords.From(new EtcdTopologyException(EtcdError.HostKeyPolicyConflict, HostKeyPolicy), HostKeyPolicy));
         }
     }
 

@@ -46,9 +46,9 @@ internal static class SshParameters
     }
 
     /// <summary>Returns the user name to log in with. If both a user name and a credential are given, they must match.</summary>
-    /// <exception cref="EtcdTopologyException"><c>SshCredentialContradiction</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>SshCredentialMismatch</c>.</exception>
     public static string? UserName(string? userName, PSCredential? credential) =>
         credential is null ? userName
         : userName is null || userName == credential.UserName ? credential.UserName
-        : throw new EtcdTopologyException(EtcdError.SshCredentialContradiction, userName, credential.UserName);
+        : throw new EtcdTopologyException(EtcdError.SshCredentialMismatch, userName, credential.UserName);
 }

@@ -41,7 +41,7 @@ public sealed class UninstallEtcdMemberCommand : UninstallCommand
     {
         if (Member is null)
         {
-            throw new EtcdTopologyException(EtcdError.MemberNotNamed, topology);
+            throw new EtcdTopologyException(EtcdError.MemberRequired, topology);
         }
     }
 

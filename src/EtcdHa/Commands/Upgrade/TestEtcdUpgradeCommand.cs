@@ -22,7 +22,7 @@ namespace EtcdHa.Commands;
 /// <para>Returns $true if no check found an error.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdUpgrade", DefaultParameterSetName = OfKubernetes)]
-[OutputType(typeof(EtcdUpdateCheck), typeof(bool))]
+[OutputType(typeof(EtcdUpgradeCheck), typeof(bool))]
 public sealed class TestEtcdUpgradeCommand : ClusterCommand
 {
     /// <summary>The pattern of a version, or of an image tag that starts with a version.</summary>
@@ -64,10 +64,10 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
         EtcdTopology desired = UpgradePath.Desired(cluster.Topology, EtcdVersion, KubernetesVersion);
         ClusterView view = await cluster.Context.ObserveAsync(cluster.Topology.Members, cancellationToken);
         var update = new ClusterUpgrade(view, desired, cluster.StagingPath) { MayDowngrade = Downgrade };
-        IReadOnlyList<EtcdUpdateCheck> checks = await update.CheckAsync(cluster.Hosts, cluster.Etcd, cancellationToken);
+        IReadOnlyList<EtcdUpgradeCheck> checks = await update.CheckAsync(cluster.Hosts, cluster.Etcd, cancellationToken);
         _isOpen &= checks.All(c => c.Severity != EtcdCheckSeverity.Error);
         cluster.Pipeline.WriteObjects(Quiet ? [] : checks);
     }
 
-    private protected override object? Verdict(int failedClusters) => Quiet ? _isOpen && failedClusters == 0 : null;
+    private protected override object? FinalResult(int failedClusters) => Quiet ? _isOpen && failedClusters == 0 : null;
 }

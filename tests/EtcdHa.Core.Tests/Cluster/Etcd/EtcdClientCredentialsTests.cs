@@ -16,8 +16,8 @@ public sealed class EtcdClientCredentialsTests : IDisposable
         (string certificate, string key) = _ca.Issue("client");
         (_, string otherKey) = _ca.Issue("client");
 
-        Assert.Equal("EtcdTrustInvalid", Refused("no PEM", certificate, key));
-        Assert.Equal("EtcdTrustInvalid", Refused(certificate, certificate, key));
+        Assert.Equal("EtcdCaCertificateInvalid", Refused("no PEM", certificate, key));
+        Assert.Equal("EtcdCaCertificateInvalid", Refused(certificate, certificate, key));
         Assert.Equal("EtcdClientCertificateInvalid", Refused(_ca.Pem, key, key));
         Assert.Equal("EtcdClientKeyInvalid", Refused(_ca.Pem, certificate, certificate));
         Assert.Equal("EtcdClientKeyInvalid", Refused(_ca.Pem, certificate, otherKey));
@@ -44,7 +44,7 @@ public sealed class EtcdClientCredentialsTests : IDisposable
         using var certificate = X509Certificate2.CreateFromPem(pem);
         var failure = new CryptographicException("Access denied.");
 
-        Assert.Equal("EtcdClientKeyNotLoaded", EtcdClientCredentials.KeyError(failure, certificate, key).ErrorId);
+        Assert.Equal("ClientKeyLoadFailed", EtcdClientCredentials.KeyError(failure, certificate, key).ErrorId);
         Assert.Equal("EtcdClientKeyInvalid", EtcdClientCredentials.KeyError(failure, certificate, _ca.Issue("other").Key).ErrorId);
     }
 

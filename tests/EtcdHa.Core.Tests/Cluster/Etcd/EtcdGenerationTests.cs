@@ -71,7 +71,7 @@ public sealed class EtcdGenerationTests : IDisposable
         await using ScriptedEtcd etcd = await ScriptedEtcd.StartAsync(_ca, new Dictionary<string, object>());
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
             () => new EtcdHealthClient().CallAsync(etcd.Endpoint, _credentials, VersionChange.IsAuthenticationOn));
-        Assert.Equal("EtcdAuthenticationUnknown", error.ErrorId);
+        Assert.Equal("AuthenticationStatusUnknown", error.ErrorId);
     }
 
     [Fact]

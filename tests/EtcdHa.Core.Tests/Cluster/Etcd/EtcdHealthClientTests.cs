@@ -86,7 +86,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
 
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
             () => _client.MoveLeaderAsync(cluster.Endpoints[leader], credentials, rows[hangs].MemberId!).Guarded());
-        Assert.Equal("EtcdLeaderNotMoved", error.ErrorId);
+        Assert.Equal("LeaderTransferFailed", error.ErrorId);
 
         await _client.MoveLeaderAsync(cluster.Endpoints[leader], credentials, rows[other].MemberId!, HangGuard.Limit);
         Assert.Equal(rows[other].MemberId, (await _client.CheckAsync(cluster.Endpoints[other], credentials, HangGuard.Limit)).LeaderId);
@@ -212,13 +212,13 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         using EtcdClientCredentials credentials = _ca.Client();
         await using var relay = TestListener.Relay(_cluster.Addresses[0], 2379);
 
-        EtcdEndpointHealth right = await CheckAsync(_cluster.Endpoints[0].ToString());
+        EtcdEndpointHealth valid = await CheckAsync(_cluster.Endpoints[0].ToString());
         EtcdEndpointHealth byName = await CheckAsync("https://infra0.example.com:2379");
         EtcdEndpointHealth wrong = await CheckAsync("https://10.0.0.6:2379");
 
-        Assert.True(right.Healthy, right.Error);
+        Assert.True(valid.Healthy, valid.Error);
         Assert.True(byName.Healthy, byName.Error);
-        Assert.Equal(_cluster.Endpoints[0].ToString(), right.Endpoint);
+        Assert.Equal(_cluster.Endpoints[0].ToString(), valid.Endpoint);
         Assert.Equal(
             $"server certificate is not valid for 10.0.0.6 (valid for localhost, infra0.example.com, {_cluster.Addresses[0]})", wrong.Error);
         Assert.Equal(3, relay.Accepted);

@@ -12,7 +12,7 @@ internal sealed class GoHandshake : IDisposable
     private readonly ConcurrentQueue<string> _lines = new();
 
     /// <summary>The first line of either that tells success or a refusal: no time-out is taken for one.</summary>
-    public static async Task<string> VerdictAsync(string address, string authority, string certificate, string key, string folder)
+    public static async Task<string> VerdictAsync(string address, string ca, string certificate, string key, string folder)
     {
         Tier.RequireIntegration();
         Assert.SkipUnless(OperatingSystem.IsLinux(), "It needs all of 127.0.0.0/8, which only Linux has.");
@@ -26,11 +26,11 @@ internal sealed class GoHandshake : IDisposable
             $"--data-dir={folder}/data", $"--listen-client-urls={url}", $"--advertise-client-urls={url}",
             $"--listen-peer-urls=http://{address}:2380", "--heartbeat-interval=10", "--election-timeout=50", "--unsafe-no-fsync",
             "--enable-grpc-gateway=false", "--logger=zap",
-            "--client-cert-auth", $"--trusted-ca-file={authority}", $"--cert-file={certificate}", $"--key-file={key}");
+            "--client-cert-auth", $"--trusted-ca-file={ca}", $"--cert-file={certificate}", $"--key-file={key}");
         await both.FirstLineAsync("serving client traffic", Refused);
         both.Start(
             TestEtcdCluster.EtcdctlPath!, "--debug", "--dial-timeout=1m", "--command-timeout=1m",
-            $"--endpoints={url}", $"--cacert={authority}", $"--cert={certificate}", $"--key={key}", "member", "list");
+            $"--endpoints={url}", $"--cacert={ca}", $"--cert={certificate}", $"--key={key}", "member", "list");
         return await both.FirstLineAsync(Accepted, Refused);
     }
 

@@ -150,7 +150,7 @@ public sealed class HealthProbeTests : IDisposable
     private HealthProbe Probe(IEtcdHealthClient client, ISshConnector? connector, EtcdSshTarget? from = null)
         => new(
             client,
-            connector is null ? null : _connections.Through(_ => connector),
+            connector is null ? null : _connections.CreateConnector(_ => connector),
             new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)),
             from);
 

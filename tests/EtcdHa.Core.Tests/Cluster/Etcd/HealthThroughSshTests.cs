@@ -24,11 +24,11 @@ public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<S
     public async Task While_a_question_runs_no_port_listens_on_the_workstation_for_it()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
-        TaskCompletionSource asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource requested = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var member = TestListener.Start(async (stream, stop) =>
         {
             await stream.ReadExactlyAsync(new byte[1], stop);
-            asked.TrySetResult();
+            requested.TrySetResult();
             await stream.CopyToAsync(Stream.Null, stop);
         });
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(fixture.Sshd.Target(), Token);
@@ -36,7 +36,7 @@ public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<S
         string[] before = Listening();
 
         Task<EtcdEndpointHealth> question = AskAsync(transport, member.Address.Port, cancel.Token);
-        await asked.Task.WaitAsync(TimeSpan.FromSeconds(60), Token);
+        await requested.Task.WaitAsync(TimeSpan.FromSeconds(60), Token);
         string[] during = Listening();
         await cancel.CancelAsync();
 

@@ -55,7 +55,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
         {
             if (refusals-- > 0)
             {
-                throw new EtcdClusterException(EtcdError.EtcdMembersNotChanged, "infra0", "etcdserver: unhealthy cluster");
+                throw new EtcdClusterException(EtcdError.MembershipChangeFailed, "infra0", "etcdserver: unhealthy cluster");
             }
 
             Make(change);
@@ -72,7 +72,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     {
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => ChangeAsync(
             new LearnerAdded(NewUrl), EtcdQuorumStep.Add,
-            _ => throw new EtcdClusterException(EtcdError.EtcdMembersNotChanged, "infra0", "etcdserver: too many learner members in cluster")));
+            _ => throw new EtcdClusterException(EtcdError.MembershipChangeFailed, "infra0", "etcdserver: too many learner members in cluster")));
 
         Assert.Contains("too many learner members", refused.Message, StringComparison.Ordinal);
     }
@@ -86,7 +86,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
         ClusterView view = await new ClusterObserver(Topology, new FakeHealth { Members = [.. lie] }, _hosts, TimeProvider.System)
             .ObserveAsync([], TestContext.Current.CancellationToken);
 
-        Assert.Equal((false, 3), (view.Quorum.IsListKnown, view.Quorum.Voters));
+        Assert.Equal((false, 3), (view.Quorum.IsMemberListKnown, view.Quorum.Voters));
     }
 
     [Fact]
@@ -96,9 +96,9 @@ public sealed class MemberChangeTests : IAsyncDisposable
 
         EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => quorumGuard.ChangeMembersAsync(
             new MemberRemoved("2"), new Disruption(EtcdQuorumStep.Remove, []), TestContext.Current.CancellationToken,
-            view => view.Find(Topology.Members[2]) is { Service: EtcdMemberService.Serving } ? new(EtcdError.EtcdMemberServes, "infra2") : null));
+            view => view.Find(Topology.Members[2]) is { ServingState: EtcdServingState.Serving } ? new(EtcdError.MemberAlreadyHealthy, "infra2") : null));
 
-        Assert.Equal("EtcdMemberServes", refused.ErrorId);
+        Assert.Equal("MemberAlreadyHealthy", refused.ErrorId);
     }
 
     public ValueTask DisposeAsync() => _hosts.DisposeAsync();
@@ -130,7 +130,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     private void MakeAndLose(MemberChange change)
     {
         Make(change);
-        throw new EtcdClusterException(EtcdError.EtcdMembersNotChanged, "infra0", "context deadline exceeded");
+        throw new EtcdClusterException(EtcdError.MembershipChangeFailed, "infra0", "context deadline exceeded");
     }
 
     private void Make(MemberChange change) => _members = change switch
@@ -145,20 +145,20 @@ public sealed class MemberChangeTests : IAsyncDisposable
     public async Task Data_is_the_same_only_where_hashes_of_one_revision_and_compaction_are()
     {
         // Each is at another revision now; at the oldest of them they agree, or not.
-        Assert.Equal([Same, Same, Same], await CompareAsync((m, revision) => new(revision == 10 ? 7 : (uint)Newest(m), 5, Newest(m))));
-        Assert.Equal([Undecided, Undecided, Undecided], await CompareAsync((m, _) => new((uint)Newest(m), 5, Newest(m))));
-        Assert.Equal([Same, Differs, Same], await CompareAsync((m, _) => new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
+        Assert.Equal([Consistent, Consistent, Consistent], await CompareAsync((m, revision) => new(revision == 10 ? 7 : (uint)Newest(m), 5, Newest(m))));
+        Assert.Equal([NoMajority, NoMajority, NoMajority], await CompareAsync((m, _) => new((uint)Newest(m), 5, Newest(m))));
+        Assert.Equal([Consistent, Inconsistent, Consistent], await CompareAsync((m, _) => new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
 
         // One against one, and one that did not answer.
-        Assert.Equal([Undecided, Undecided, Unknown], await CompareAsync(
+        Assert.Equal([NoMajority, NoMajority, Unknown], await CompareAsync(
             (m, _) => m.Name == "infra2" ? throw new EtcdClusterException(EtcdError.EtcdHashFailed, m, "timed out") : new(m.Name == "infra1" ? 1u : 2u, 5, Newest(m))));
     }
 
     [Fact]
     public async Task D2_Members_that_never_get_the_newest_revision_do_not_have_the_same_data()
     {
-        Assert.Equal([Same, Differs, Same], await CompareAsync((m, _) => new(7, 0, m.Name == "infra1" ? 1 : 21), catchesUp: false));
-        Assert.Equal([Undecided, Undecided, Undecided], await CompareAsync((m, _) => new(7, 0, m.Name == "infra0" ? 21 : 1), catchesUp: false));
+        Assert.Equal([Consistent, Inconsistent, Consistent], await CompareAsync((m, _) => new(7, 0, m.Name == "infra1" ? 1 : 21), catchesUp: false));
+        Assert.Equal([NoMajority, NoMajority, NoMajority], await CompareAsync((m, _) => new(7, 0, m.Name == "infra0" ? 21 : 1), catchesUp: false));
     }
 
     [Fact]
@@ -166,12 +166,12 @@ public sealed class MemberChangeTests : IAsyncDisposable
     {
         Assert.Equal([Unknown, Unknown, Unknown], await CompareAsync((m, _) => new((uint)Newest(m), Newest(m), Newest(m))));
         int answers = 0;
-        Assert.Equal([Same, Same, Same], await CompareAsync((m, _) => answers++ < 6 ? new((uint)Newest(m), Newest(m), Newest(m)) : new(7, 5, Newest(m))));
+        Assert.Equal([Consistent, Consistent, Consistent], await CompareAsync((m, _) => answers++ < 6 ? new((uint)Newest(m), Newest(m), Newest(m)) : new(7, 5, Newest(m))));
     }
 
     [Fact]
     public async Task A_host_that_is_lost_while_data_is_compared_leaves_its_member_unknown_only()
-        => Assert.Equal([Same, Unknown, Same], await CompareAsync((m, _) => m.Name == "infra1"
+        => Assert.Equal([Consistent, Unknown, Consistent], await CompareAsync((m, _) => m.Name == "infra1"
             ? throw new EtcdSshException(EtcdError.SshConnectionLost, "10.0.0.7") : new(7, 5, Newest(m))));
 
     private static long Newest(EtcdMember member) => 10 + member.Name[^1] - '0';
@@ -180,7 +180,7 @@ public sealed class MemberChangeTests : IAsyncDisposable
     {
         // The second question is a linearizable read after the hashes, by which a member gets the revisions that it lacked.
         FakeHealth health = null!;
-        health = new() { Hash = (m, revision) => catchesUp && health.Questions > 1 ? hash(m, revision) with { Newest = 12 } : hash(m, revision) };
+        health = new() { Hash = (m, revision) => catchesUp && health.Questions > 1 ? hash(m, revision) with { LatestRevision = 12 } : hash(m, revision) };
         ClusterView view = await new ClusterObserver(Topology, health, _hosts, TimeProvider.System).ObserveAsync([], TestContext.Current.CancellationToken);
         return (await DataComparison.CompareAsync(health, view, TestContext.Current.CancellationToken)).Select(row => row.State);
     }

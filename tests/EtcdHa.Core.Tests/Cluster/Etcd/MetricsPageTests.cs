@@ -17,12 +17,12 @@ public sealed class MetricsPageTests
         string later = Start + Buckets(190, 198, 200);
 
         Assert.Equal(0.003, new MetricsPage(later, Started.AddSeconds(20), earlier).Percentile99("sync")!.Value, 6);
-        Assert.Equal(TimeSpan.FromSeconds(10), new MetricsPage(later, Started.AddSeconds(20), earlier).Counted);
+        Assert.Equal(TimeSpan.FromSeconds(10), new MetricsPage(later, Started.AddSeconds(20), earlier).CountedPeriod);
         Assert.Equal(0.002, new MetricsPage(later, Started.AddSeconds(20)).Percentile99("sync")!.Value, 6);
         Assert.Null(new MetricsPage(later, Started.AddSeconds(20), new MetricsPage(later, Started.AddSeconds(15))).Percentile99("sync"));
 
         // It restarted between the two.
-        Assert.Equal(TimeSpan.FromSeconds(20), new MetricsPage(later, Started.AddSeconds(20), new MetricsPage("", Started)).Counted);
+        Assert.Equal(TimeSpan.FromSeconds(20), new MetricsPage(later, Started.AddSeconds(20), new MetricsPage("", Started)).CountedPeriod);
     }
 
     [Fact]

@@ -94,7 +94,7 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
         await Task.WhenAll(Endpoints.Select(endpoint => new EtcdHealthClient().CheckAsync(endpoint, credentials, timeout ?? HangGuard.Limit)));
 
     /// <summary>Checks until the rows are as wanted.</summary>
-    public async Task WaitAsync(Func<EtcdEndpointHealth[], bool> wanted)
+    public async Task WaitAsync(Func<EtcdEndpointHealth[], bool> desired)
     {
         using EtcdClientCredentials credentials = Ca.Client();
         using var limit = new CancellationTokenSource(HangGuard.Limit);
@@ -104,8 +104,8 @@ internal sealed class TestEtcdCluster : IAsyncDisposable
             await Task.Delay(100);
             rows = await CheckAllAsync(credentials, TimeSpan.FromSeconds(5));
         }
-        while (!wanted(rows) && !limit.IsCancellationRequested);
-        Assert.True(wanted(rows), string.Join('\n', rows.Select(EtcdHealthText.Simple)) + "\n" + Log());
+        while (!desired(rows) && !limit.IsCancellationRequested);
+        Assert.True(desired(rows), string.Join('\n', rows.Select(EtcdHealthText.Simple)) + "\n" + Log());
     }
 
     public void Kill(int member)

@@ -15,7 +15,7 @@ public sealed class ClusterObserverTests
     {
         EtcdQuorumMember third = await UncountedAsync(memberId: "1", clusterId: "c");
 
-        Assert.Equal((EtcdMemberService.Unknown, "a different member, 1, responds at this member's URL"), (third.Service, third.Reason));
+        Assert.Equal((EtcdServingState.Unknown, "a different member, 1, responds at this member's URL"), (third.ServingState, third.Reason));
     }
 
     [Theory]
@@ -25,7 +25,7 @@ public sealed class ClusterObserverTests
     {
         EtcdQuorumMember third = await UncountedAsync(memberId, clusterId: "d");
 
-        Assert.Equal((EtcdMemberService.NotServing, "the member belongs to another cluster, d"), (third.Service, third.Reason));
+        Assert.Equal((EtcdServingState.NotServing, "the member belongs to another cluster, d"), (third.ServingState, third.Reason));
     }
 
     private async Task<EtcdQuorumMember> UncountedAsync(string memberId, string clusterId)
@@ -41,7 +41,7 @@ public sealed class ClusterObserverTests
         ClusterView view = await new ClusterObserver(_topology, health, null, TimeProvider.System).ObserveAsync([], token);
 
         EtcdQuorumDecision decision = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, _topology.Members[1]), view, TimeSpan.Zero);
-        Assert.Equal((2, 1, 2), (view.Quorum.Serving, decision.Staying, decision.Quorum));
+        Assert.Equal((2, 1, 2), (view.Quorum.Serving, decision.Remaining, decision.Quorum));
         return view.Quorum.Members[2];
     }
 }

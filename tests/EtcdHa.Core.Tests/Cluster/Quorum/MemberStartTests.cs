@@ -20,7 +20,7 @@ public sealed class MemberStartTests
 
     [Theory]
     [InlineData(1, null)]
-    [InlineData(2, "EtcdDataDiffers")]
+    [InlineData(2, "DataInconsistent")]
     public async Task D2_A_stopped_member_is_not_restarted_and_its_data_is_compared_when_it_is_started(uint hash, string? expected)
     {
         await using TestCluster cluster = await InstalledAsync();
@@ -32,7 +32,7 @@ public sealed class MemberStartTests
         await MemberStop.StopAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token);
 
         Assert.Empty(Directory.GetFiles(cluster.Host[EtcdTopology.DefaultManifestDirectory]));
-        Assert.Equal("EtcdMemberStopped", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
+        Assert.Equal("MemberStopped", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
 
         Task start = MemberStop.StartAsync(quorumGuard, session, cluster.Member, Token);
         await HangGuard.UntilAsync(() => start.IsCompleted || File.Exists(cluster.Host[MemberSteps.ManifestPath]));
@@ -50,11 +50,11 @@ public sealed class MemberStartTests
         QuorumGuard quorumGuard = Guard(cluster, health, Settings with { HealthTimeout = TimeSpan.FromMilliseconds(1) });
         HostSession session = await cluster.Hosts.OpenAsync(cluster.Member, Token);
 
-        Assert.Equal("EtcdNotBack", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
+        Assert.Equal("MemberRestartTimeout", await ErrorOfAsync(MemberRestart.RunAsync(quorumGuard, session, cluster.Topology, cluster.Member, Token)));
     }
 
     [Theory]
-    [InlineData(false, "QuorumNotKept", 0)]
+    [InlineData(false, "QuorumAtRisk", 0)]
     [InlineData(true, null, 1)]
     public async Task AllowQuorumLoss_turns_the_refusal_beside_a_failed_member_into_a_warning(bool isAllowed, string? expected, int warnings)
     {

@@ -15,24 +15,24 @@ public sealed class MemberStatusesTests
 
     private static readonly EtcdTopology Topology = new() { KubernetesVersion = "v1.36.3", Members = [new("infra0", "10.0.0.6"), new("infra1", "10.0.0.7"), Member] };
 
-    private static readonly EtcdQuorumMember Down = new() { Name = "infra2", Id = "2", Member = Member, Service = EtcdMemberService.NotServing, Reason = "connection refused" };
+    private static readonly EtcdQuorumMember Down = new() { Name = "infra2", Id = "2", Member = Member, ServingState = EtcdServingState.NotServing, Reason = "connection refused" };
 
     private static readonly EtcdEndpointHealth Follows = new() { Endpoint = "", Healthy = true, HasQuorum = false, Took = default, RaftIndex = 90 };
 
     private static readonly (EtcdMemberState State, string Remedy, EtcdQuorumMember? Entry, HostEtcd? Host, string Log)[] Cases =
     [
-        (Serving, "", Down with { Service = EtcdMemberService.Serving }, Host(2), ""),
+        (Serving, "", Down with { ServingState = EtcdServingState.Serving }, Host(2), ""),
         (EtcdMemberState.Down, "Test-EtcdHost", Down, Host(2), "no space left on device"),
         (EtcdMemberState.Down, "Install-EtcdCluster", Down, Host(2) with { Manifest = null }, ""),
         (EtcdMemberState.Down, "systemctl start kubelet", Down, Host(2) with { IsKubeletRunning = false }, ""),
         (Stopped, "Start-EtcdMember", Down, Host(2) with { Manifest = null, Stopped = Manifest }, ""),
         (DataLost, "Repair-EtcdMember", Down, Host(null) with { Manifest = null, Stopped = Manifest }, ""),
-        (Unknown, "Get-EtcdRecoveryOption", Down with { Service = EtcdMemberService.Unknown }, null, ""),
+        (Unknown, "Get-EtcdRecoveryOption", Down with { ServingState = EtcdServingState.Unknown }, null, ""),
 
         // Half-done joins.
-        (Learning, "Repair-EtcdMember", Down with { IsLearner = true, Health = Follows }, Host(2), ""),
+        (CatchingUp, "Repair-EtcdMember", Down with { IsLearner = true, Health = Follows }, Host(2), ""),
         (NotStarted, "Remove-EtcdMember", Down with { Name = "2", IsLearner = true }, Host(null) with { Manifest = null }, ""),
-        (FailsToJoin, "Repair-EtcdMember", Down with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
+        (JoinFailed, "Repair-EtcdMember", Down with { Name = "2", IsLearner = true }, Host(null), "member count is unequal"),
 
         // Data that no start mends.
         (DataLost, "Repair-EtcdMember", Down, Host(null), ""),
@@ -64,7 +64,7 @@ public sealed class MemberStatusesTests
 
         EtcdMemberStatus found = MemberStatuses.Of(View(learner, Host(null)), Member, learner, log);
 
-        Assert.Equal(FailsToJoin, found.State);
+        Assert.Equal(JoinFailed, found.State);
         Assert.Contains(log, found.Reason, StringComparison.Ordinal);
         Assert.StartsWith("Run Repair-EtcdMember", found.Remedy, StringComparison.Ordinal);
     }
@@ -123,7 +123,7 @@ public sealed class MemberStatusesTests
 
     private static ClusterView View(EtcdQuorumMember? entry, HostEtcd? host) => new()
     {
-        Quorum = new EtcdQuorum { Topology = Topology, ClusterId = "c", IsListKnown = true, Members = entry is null ? [] : [entry] },
+        Quorum = new EtcdQuorum { Topology = Topology, ClusterId = "c", IsMemberListKnown = true, Members = entry is null ? [] : [entry] },
         Hosts = host is null ? new Dictionary<string, HostEtcd>() : new Dictionary<string, HostEtcd> { [Member.Name] = host },
     };
 }

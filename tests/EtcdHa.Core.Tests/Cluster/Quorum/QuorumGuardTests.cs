@@ -40,7 +40,7 @@ public sealed class QuorumGuardTests
             return Task.CompletedTask;
         }));
 
-        Assert.Equal("EtcdMemberListChanged", error.ErrorId);
+        Assert.Equal("MemberListChanged", error.ErrorId);
     }
 
     [Fact]
@@ -51,14 +51,14 @@ public sealed class QuorumGuardTests
         cluster.Host.Write(Authority, "damaged");
         var health = new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" || cluster.Host.Read(Authority) == "damaged" };
         HostSession session = await hosts.OpenAsync(cluster.Member, Token);
-        var watch = new QuorumGuardHook(Guard(cluster, hosts, health), session, TestHost.Site(cluster.Topology));
+        var observer = new QuorumGuardHook(Guard(cluster, hosts, health), session, TestHost.Site(cluster.Topology));
         var step = new FileStep(Authority, "right"u8.ToArray(), HostStep.RootOwner, MemberSteps.FileMode, "/etc/kubernetes/pki") { Effect = StepEffect.ReplacesCa };
         HostState state = await session.ObserveAsync([step], Token);
 
         EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(
-            () => FilePlacement.PlaceAsync(session, StepComparer.Compare([step], state), state, new StepTools(OperationLog.Silent, watch), Token));
+            () => FilePlacement.PlaceAsync(session, StepComparer.Compare([step], state), state, new StepTools(OperationLog.Silent, observer), Token));
 
-        Assert.Equal(("EtcdNotBack", "right"), (error.ErrorId, cluster.Host.Read(Authority)));
+        Assert.Equal(("MemberRestartTimeout", "right"), (error.ErrorId, cluster.Host.Read(Authority)));
     }
 
     [Theory]
@@ -89,7 +89,7 @@ public sealed class QuorumGuardTests
 
         DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), KubeletRestart), Token);
 
-        Assert.Equal(isSteady, passage.View!.SteadyFor >= settings.StabilityPeriod);
+        Assert.Equal(isSteady, passage.View!.StableFor >= settings.StabilityPeriod);
     }
 
     [Fact]
@@ -97,16 +97,16 @@ public sealed class QuorumGuardTests
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
-        string wanted = cluster.Host.Read(MemberSteps.ManifestPath);
-        cluster.Host.Write(MemberSteps.ManifestPath, "# ours\n" + wanted.Replace("hostNetwork: true", "hostNetwork: true # as ever", StringComparison.Ordinal), "600");
+        string desired = cluster.Host.Read(MemberSteps.ManifestPath);
+        cluster.Host.Write(MemberSteps.ManifestPath, "# ours\n" + desired.Replace("hostNetwork: true", "hostNetwork: true # as ever", StringComparison.Ordinal), "600");
         HostSession session = await hosts.OpenAsync(cluster.Member, Token);
-        var watch = new QuorumGuardHook(Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }), session, TestHost.Site(cluster.Topology));
-        IReadOnlyList<HostStep> steps = MemberSteps.StaticPod(cluster.Topology, cluster.Member, wanted);
+        var observer = new QuorumGuardHook(Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }), session, TestHost.Site(cluster.Topology));
+        IReadOnlyList<HostStep> steps = MemberSteps.StaticPod(cluster.Topology, cluster.Member, desired);
         HostState state = await session.ObserveAsync(steps, Token);
 
-        await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(OperationLog.Silent, watch), Token);
+        await FilePlacement.PlaceAsync(session, StepComparer.Compare(steps, state), state, new StepTools(OperationLog.Silent, observer), Token);
 
-        Assert.Equal(wanted, cluster.Host.Read(MemberSteps.ManifestPath));
+        Assert.Equal(desired, cluster.Host.Read(MemberSteps.ManifestPath));
     }
 
     [Fact]
@@ -125,7 +125,7 @@ public sealed class QuorumGuardTests
 
         EtcdTimeoutException error = await Assert.ThrowsAsync<EtcdTimeoutException>(() => quorumGuard.WaitForRecoveryAsync(passage, Token));
 
-        Assert.Equal("EtcdNotBack", error.ErrorId);
+        Assert.Equal("MemberRestartTimeout", error.ErrorId);
         Assert.Empty(_warnings);
     }
 
@@ -141,14 +141,14 @@ public sealed class QuorumGuardTests
         await using ClusterHosts hosts = cluster.Connections();
         EtcdTopology topology = cluster.Topology with { KubernetesVersion = "v1.34.10", ImageTag = now };
         string old = EtcdManifest.Write(topology, cluster.Member);
-        string wanted = EtcdManifest.Write(
+        string desired = EtcdManifest.Write(
             topology with { ImageTag = now == "3.5.16-0" ? "3.5.33-0" : "3.6.14-0", ExtraArgs = [.. arguments.Select(a => new EtcdNameValue(a))] }, cluster.Member);
         cluster.Host.Write(MemberSteps.ManifestPath, old, "600");
         cluster.Host.Write(MemberSteps.StoppedManifestPath, "stale", "600");
         string seen = cluster.Host.Root + "/seen";
         cluster.Host.Install("podman", $"echo \"$@\" >> {seen}; case $* in *--help) ;; *) ls /etc/kubernetes >> {seen}; echo 'Error: {said}' >&2; exit 1 ;; esac");
         QuorumGuard quorumGuard = Guard(cluster, hosts, new FakeHealth { Leader = "infra1" }, checksV2Store: true);
-        var step = new FileStep(MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(wanted), HostStep.RootOwner, MemberSteps.PrivateFileMode, "/etc/kubernetes")
+        var step = new FileStep(MemberSteps.ManifestPath, System.Text.Encoding.UTF8.GetBytes(desired), HostStep.RootOwner, MemberSteps.PrivateFileMode, "/etc/kubernetes")
         { Effect = StepEffect.RestartsEtcd };
         var change = new StepChange(step, step.Path, null, EtcdChange.Updated, "content differs") { Difference = StepDifference.Content };
         DisruptionPermit passage = await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(cluster.Member, await quorumGuard.ObserveHostAsync(cluster.Member, Token), change), Token);
@@ -237,7 +237,7 @@ public sealed class QuorumGuardTests
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
             () => quorumGuard.WaitUntilSafeToStopAsync([cluster.Member], Token).WaitAsync(TimeSpan.FromSeconds(30), Token));
 
-        Assert.Equal("EtcdLeaderNotMoved", error.ErrorId);
+        Assert.Equal("LeaderTransferFailed", error.ErrorId);
     }
 
     [Fact]
@@ -285,7 +285,7 @@ public sealed class QuorumGuardTests
 
         ClusterView view = await Guard(cluster, hosts, health).ObserveAsync([cluster.Member], Token);
 
-        Assert.Equal(EtcdMemberService.Unknown, view.Find(cluster.Member)?.Service);
+        Assert.Equal(EtcdServingState.Unknown, view.Find(cluster.Member)?.ServingState);
         Assert.Equal((1, 2), Arithmetic(cluster, view));
         Assert.Equal(EtcdQuorumVerdict.Wait, QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, cluster.Member), view, TimeSpan.Zero).Verdict);
     }
@@ -305,7 +305,7 @@ public sealed class QuorumGuardTests
         // The leader would have been the last.
         Assert.Equal(["infra1"], done);
         Assert.Equal(["stop -- etcdha-backup.service", "start --no-block -- etcdha-backup.service"], cluster["infra1"].SystemctlCalls);
-        Assert.Equal(new() { ["infra2"] = "EtcdDefragmentationSlow", ["infra0"] = "MemberNotDisturbed" }, failed);
+        Assert.Equal(new() { ["infra2"] = "DefragmentationTooSlow", ["infra0"] = "MemberSkipped" }, failed);
     }
 
     [Fact]
@@ -317,7 +317,7 @@ public sealed class QuorumGuardTests
         (List<string> done, Dictionary<string, string> failed) = await DefragmentAsync(cluster, hosts, new FakeHealth { DbSize = 1L << 60 });
 
         Assert.Empty(done);
-        Assert.Equal("EtcdDefragmentationNoRoom", failed["infra1"]);
+        Assert.Equal("DefragmentationDiskSpaceInsufficient", failed["infra1"]);
     }
 
     private async Task<(List<string> Done, Dictionary<string, string> Failed)> DefragmentAsync(TestCluster cluster, ClusterHosts hosts, FakeHealth health)
@@ -327,7 +327,7 @@ public sealed class QuorumGuardTests
             Directory.CreateDirectory(cluster[member.Name][cluster.Topology.DataDirectory]);
         }
 
-        var settings = new DefragmentationPolicy { Pause = TimeSpan.Zero, LongestSilence = TimeSpan.FromMilliseconds(50) };
+        var settings = new DefragmentationPolicy { Pause = TimeSpan.Zero, MaxUnresponsiveTime = TimeSpan.FromMilliseconds(50) };
         (List<string> done, Dictionary<string, string> failed) = ([], []);
         var events = new RunEvents { HostFailed = (member, error) => failed[member.Name] = ((EtcdHaException)error).ErrorId, Detail = row => done.Add(((EtcdDefragmentation)row).Member.Name) };
         await new Defragmentation(cluster.Context(hosts, health).With(events), Guard(cluster, hosts, health), settings)
@@ -338,7 +338,7 @@ public sealed class QuorumGuardTests
     private static (int Staying, int Quorum) Arithmetic(TestCluster cluster, ClusterView view)
     {
         EtcdQuorumDecision decision = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, cluster.Member), view, TimeSpan.Zero);
-        return (decision.Staying, decision.Quorum);
+        return (decision.Remaining, decision.Quorum);
     }
 
     private static async Task<TestCluster> RunningAsync()

@@ -11,17 +11,17 @@ public sealed partial class QuorumRuleTests
 {
     // L is a healthy learner, and l is one that is down. The step is aimed at the first members.
     [Theory]
-    [InlineData("LSS", Promote, 1, OthersServe, 3, 2)]
-    [InlineData("LSSN", Promote, 1, OthersServe, 3, 3)]
-    [InlineData("lSSN", Promote, 1, TooFewOthers, 2, 3)]
-    [InlineData("lSS", Promote, 1, OthersServe, 2, 2)]
-    [InlineData("SSS", Promote, 1, OthersServe, 3, 2)]
-    [InlineData("LSSS", Remove, 1, OthersServe, 3, 2)]
-    [InlineData("LSSS", Stop, 1, DoesNotVote, 3, 2)]
-    [InlineData("LSS", Stop, 2, TooFewOthers, 1, 2)]
-    [InlineData("SSSS", Remove, 1, OthersServe, 3, 2)]
-    [InlineData("S", Remove, 1, TooFewOthers, 0, 1)]
-    [InlineData("SSN", Defragment, 1, TooFewOthers, 1, 2)]
+    [InlineData("LSS", Promote, 1, EnoughHealthyMembers, 3, 2)]
+    [InlineData("LSSN", Promote, 1, EnoughHealthyMembers, 3, 3)]
+    [InlineData("lSSN", Promote, 1, TooFewHealthyMembers, 2, 3)]
+    [InlineData("lSS", Promote, 1, EnoughHealthyMembers, 2, 2)]
+    [InlineData("SSS", Promote, 1, EnoughHealthyMembers, 3, 2)]
+    [InlineData("LSSS", Remove, 1, EnoughHealthyMembers, 3, 2)]
+    [InlineData("LSSS", Stop, 1, NonVotingMember, 3, 2)]
+    [InlineData("LSS", Stop, 2, TooFewHealthyMembers, 1, 2)]
+    [InlineData("SSSS", Remove, 1, EnoughHealthyMembers, 3, 2)]
+    [InlineData("S", Remove, 1, TooFewHealthyMembers, 0, 1)]
+    [InlineData("SSN", Defragment, 1, TooFewHealthyMembers, 1, 2)]
     public void Learners_count_only_when_they_are_promoted(
         string members, EtcdQuorumStep step, int touched, EtcdQuorumReason reason, int staying, int quorum)
     {
@@ -29,7 +29,7 @@ public sealed partial class QuorumRuleTests
 
         EtcdQuorumDecision decision = QuorumRule.Decide(new(step, [.. view.Quorum.Topology.Members.Take(touched)]), view);
 
-        Assert.Equal((reason, staying, quorum), (decision.Reason, decision.Staying, decision.Quorum));
+        Assert.Equal((reason, staying, quorum), (decision.Reason, decision.Remaining, decision.Quorum));
     }
 
     [Fact]
@@ -37,9 +37,9 @@ public sealed partial class QuorumRuleTests
     {
         EtcdQuorumDecision decision = Decide(WithLearners("lS"), Promote);
 
-        Assert.Equal((EtcdQuorumVerdict.Wait, TooFewOthers), (decision.Verdict, decision.Reason));
+        Assert.Equal((EtcdQuorumVerdict.Wait, TooFewHealthyMembers), (decision.Verdict, decision.Reason));
         Assert.Contains("infra0", decision.Remedy, StringComparison.Ordinal);
-        Assert.Equal(OthersServe, Decide(WithLearners("LS"), Promote).Reason);
+        Assert.Equal(EnoughHealthyMembers, Decide(WithLearners("LS"), Promote).Reason);
     }
 
     [Fact]
@@ -54,12 +54,12 @@ public sealed partial class QuorumRuleTests
     }
 
     [Theory]
-    [InlineData(5, null, OthersServe)]
-    [InlineData(1, 1, OthersServe)]
-    [InlineData(5, 6, NotSteady)]
+    [InlineData(5, null, EnoughHealthyMembers)]
+    [InlineData(1, 1, EnoughHealthyMembers)]
+    [InlineData(5, 6, NotStable)]
     public void The_stability_period_ends_at_its_exact_length(int seconds, int? required, EtcdQuorumReason expected)
     {
-        ClusterView view = View("SSS") with { SteadyFor = TimeSpan.FromSeconds(seconds) };
+        ClusterView view = View("SSS") with { StableFor = TimeSpan.FromSeconds(seconds) };
         TimeSpan? period = required is { } length ? TimeSpan.FromSeconds(length) : null;
 
         Assert.Equal(expected, QuorumRule.Decide(new(Restart, view.Quorum.Topology.Members[0]), view, period).Reason);
@@ -81,7 +81,7 @@ public sealed partial class QuorumRuleTests
             Hosts = hosts.Index().Where(h => h.Item != '?').ToDictionary(h => $"infra{h.Index}", h => Fit with { Manifest = h.Item == '+' ? "" : null }),
         };
 
-        Assert.Equal((isNothingRunning, tooFewRun), (Decide(view, Restart).Reason == NothingRuns, view.TooFewRun));
+        Assert.Equal((isNothingRunning, tooFewRun), (Decide(view, Restart).Reason == ClusterNotRunning, view.TooFewRun));
     }
 
     [Fact]
@@ -94,14 +94,14 @@ public sealed partial class QuorumRuleTests
             Hosts = new Dictionary<string, HostEtcd> { ["infra0"] = Fit, ["infra1"] = Fit with { IsKubeletRunning = false } },
         };
 
-        Assert.Equal(OthersServe, Decide(view, Remove).Reason);
-        Assert.Equal(OthersServe, QuorumRule.Decide(new(Restart, view.Quorum.Topology.Members[0]) { NeedsKubelet = false }, view).Reason);
-        Assert.Equal(OthersServe, Decide(On(view, running with { All = running.Own }), Restart).Reason);
+        Assert.Equal(EnoughHealthyMembers, Decide(view, Remove).Reason);
+        Assert.Equal(EnoughHealthyMembers, QuorumRule.Decide(new(Restart, view.Quorum.Topology.Members[0]) { NeedsKubelet = false }, view).Reason);
+        Assert.Equal(EnoughHealthyMembers, Decide(On(view, running with { All = running.Own }), Restart).Reason);
         Assert.Equal(KubeletDown, QuorumRule.Decide(new(Stop, [.. five.Quorum.Topology.Members.Take(2)]), five).Reason);
     }
 
     [Theory]
-    [InlineData("SSSSS", Remove, 1, "infra0", OthersServe)]
+    [InlineData("SSSSS", Remove, 1, "infra0", EnoughHealthyMembers)]
     [InlineData("SSSSS", Remove, 1, "infra1", DataCorrupt)]
     [InlineData("SSSSS", Remove, 2, "infra0", DataCorrupt)]
     [InlineData("SSSSS", Stop, 1, "infra0", DataCorrupt)]
@@ -123,18 +123,18 @@ public sealed partial class QuorumRuleTests
     {
         var removal = new Disruption(Remove, []) { OtherId = id };
 
-        Assert.Equal((staying, id), (QuorumRule.Decide(removal, View(members, inTopology: 2)).Staying, removal.Names));
+        Assert.Equal((staying, id), (QuorumRule.Decide(removal, View(members, inTopology: 2)).Remaining, removal.Names));
     }
 
     [Fact]
     public void A_requested_handover_keeps_the_cluster_stable_and_a_loss_counts_from_its_start()
     {
         var second = TimeSpan.FromSeconds(1);
-        ClusterView earlier = View("SSS") with { SteadyFor = second, SuccessorId = "1" };
+        ClusterView earlier = View("SSS") with { StableFor = second, SuccessorId = "1" };
 
-        Assert.Equal(2 * second, (earlier with { Leader = ("1", 6) }).After(earlier, second).SteadyFor);
-        Assert.Equal(TimeSpan.Zero, (earlier with { Leader = ("1", 7) }).After(earlier, second).SteadyFor);
-        Assert.Equal(TimeSpan.Zero, (earlier with { Leader = null }).After(earlier with { Leader = null }, second).SteadyFor);
+        Assert.Equal(2 * second, (earlier with { Leader = ("1", 6) }).After(earlier, second).StableFor);
+        Assert.Equal(TimeSpan.Zero, (earlier with { Leader = ("1", 7) }).After(earlier, second).StableFor);
+        Assert.Equal(TimeSpan.Zero, (earlier with { Leader = null }).After(earlier with { Leader = null }, second).StableFor);
         Assert.Equal(TimeSpan.Zero, View("NNN").After(earlier, second).LostFor);
         Assert.Equal(TimeSpan.Zero, earlier.After(View("NNN"), second).LostFor);
         Assert.Same(earlier, earlier.After(null, second));
@@ -152,8 +152,8 @@ public sealed partial class QuorumRuleTests
         Assert.Equal(["NOSPACE"], view.Alarms);
         Assert.Equal(5, view.DataMinor);
         Assert.Equal(7, Change(view, (m, i) => m with { Health = m.Health! with { StorageVersion = versions[i] } }).DataMinor);
-        Assert.Equal([false, true, true], view.Quorum.Members.Select(ClusterView.Works));
-        Assert.Equal([true, false, true], View("NNN").WithHealthy([members[0], members[2]]).Quorum.Members.Select(ClusterView.Works));
+        Assert.Equal([false, true, true], view.Quorum.Members.Select(ClusterView.IsHealthy));
+        Assert.Equal([true, false, true], View("NNN").WithHealthy([members[0], members[2]]).Quorum.Members.Select(ClusterView.IsHealthy));
     }
 
     [Fact]
@@ -165,8 +165,8 @@ public sealed partial class QuorumRuleTests
     {
         var second = TimeSpan.FromSeconds(1);
 
-        Assert.NotEqual(TimeSpan.Zero, View("SS").After(View("SSN"), second).SteadyFor);
-        Assert.Equal(TimeSpan.Zero, View("SS").After(View("SSS"), second).SteadyFor);
+        Assert.NotEqual(TimeSpan.Zero, View("SS").After(View("SSN"), second).StableFor);
+        Assert.Equal(TimeSpan.Zero, View("SS").After(View("SSS"), second).StableFor);
     }
 
     [Fact]

@@ -72,7 +72,7 @@ public sealed partial class QuorumRuleTests
         EtcdQuorumDecision decision = NextStartRule.Apply(QuorumRule.Decide(new(step, view.Quorum.Topology.Members[target]), view), view);
 
         Assert.Equal(
-            isRefused ? (EtcdQuorumVerdict.No, EtcdQuorumReason.UnsafeNextStart) : (EtcdQuorumVerdict.Go, EtcdQuorumReason.OthersServe),
+            isRefused ? (EtcdQuorumVerdict.Deny, EtcdQuorumReason.UnsafeNextStart) : (EtcdQuorumVerdict.Allow, EtcdQuorumReason.EnoughHealthyMembers),
             (decision.Verdict, decision.Reason));
     }
 
@@ -103,7 +103,7 @@ public sealed partial class QuorumRuleTests
     public void Without_a_member_list_only_the_owner_of_the_data_may_change_its_identity()
     {
         ClusterView view = WithPeerUrls(View("SSS"));
-        ClusterView unlisted = view with { Quorum = view.Quorum with { IsListKnown = false } };
+        ClusterView unlisted = view with { Quorum = view.Quorum with { IsMemberListKnown = false } };
         HostEtcd own = Fit with { Manifest = Manifest("infra0>old") }, other = own with { Data = new(EtcdDataOwner.Unknown, "") };
 
         Assert.Equal("", Changes(own, "", null));

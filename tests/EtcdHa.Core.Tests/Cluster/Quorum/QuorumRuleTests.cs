@@ -3,7 +3,7 @@ using EtcdHa.Core.Documents.StaticPods;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
 using EtcdHa.Core.Spec.Topology;
-using static EtcdHa.EtcdMemberService;
+using static EtcdHa.EtcdServingState;
 using static EtcdHa.EtcdQuorumReason;
 using static EtcdHa.EtcdQuorumStep;
 using static EtcdHa.EtcdQuorumVerdict;
@@ -18,47 +18,47 @@ public sealed partial class QuorumRuleTests
     // S serves, N does not, ? could not be asked; the step is about the first ones.
     public static TheoryData<string, EtcdQuorumStep, int, EtcdQuorumVerdict, EtcdQuorumReason, int, int> Cases { get; } = new()
     {
-        { "SSS", Restart, 1, Go, OthersServe, 2, 2 },
-        { "SSS", Stop, 1, Go, OthersServe, 2, 2 },
-        { "SSS", Stop, 2, No, TooFewOthers, 1, 2 },
-        { "SSSSS", Stop, 2, Go, OthersServe, 3, 3 },
-        { "SSSSS", Stop, 3, No, TooFewOthers, 2, 3 },
+        { "SSS", Restart, 1, Allow, EnoughHealthyMembers, 2, 2 },
+        { "SSS", Stop, 1, Allow, EnoughHealthyMembers, 2, 2 },
+        { "SSS", Stop, 2, Deny, TooFewHealthyMembers, 1, 2 },
+        { "SSSSS", Stop, 2, Allow, EnoughHealthyMembers, 3, 3 },
+        { "SSSSS", Stop, 3, Deny, TooFewHealthyMembers, 2, 3 },
 
         // One is down: the others are needed; the one that is down is not.
-        { "SSN", Restart, 1, Wait, TooFewOthers, 1, 2 },
-        { "NSS", Restart, 1, Go, OthersServe, 2, 2 },
-        { "NSS", Stop, 1, Go, OthersServe, 2, 2 },
-        { "SSSSN", Restart, 1, Go, OthersServe, 3, 3 },
-        { "SSSNN", Restart, 1, Wait, TooFewOthers, 2, 3 },
+        { "SSN", Restart, 1, Wait, TooFewHealthyMembers, 1, 2 },
+        { "NSS", Restart, 1, Allow, EnoughHealthyMembers, 2, 2 },
+        { "NSS", Stop, 1, Allow, EnoughHealthyMembers, 2, 2 },
+        { "SSSSN", Restart, 1, Allow, EnoughHealthyMembers, 3, 3 },
+        { "SSSNN", Restart, 1, Wait, TooFewHealthyMembers, 2, 3 },
 
         // What could not be asked does not count for those that stay, and is no proof of a loss.
         { "SS?", Restart, 1, Wait, StateUnknown, 1, 2 },
-        { "?SS", Stop, 1, Go, OthersServe, 2, 2 },
+        { "?SS", Stop, 1, Allow, EnoughHealthyMembers, 2, 2 },
         { "???", Stop, 1, Wait, MembersUnknown, 0, 2 },
         { "N??", Stop, 1, Wait, MembersUnknown, 0, 2 },
 
         // Surely lost: nothing is taken away any more.
-        { "NN?", Restart, 1, Go, QuorumIsLost, 0, 2 },
-        { "NNN", Restart, 1, Go, QuorumIsLost, 0, 2 },
+        { "NN?", Restart, 1, Allow, QuorumAlreadyLost, 0, 2 },
+        { "NNN", Restart, 1, Allow, QuorumAlreadyLost, 0, 2 },
 
         // One and two members cannot lose any.
-        { "S", Restart, 1, No, TooFewOthers, 0, 1 },
-        { "SS", Restart, 1, No, TooFewOthers, 1, 2 },
+        { "S", Restart, 1, Deny, TooFewHealthyMembers, 0, 1 },
+        { "SS", Restart, 1, Deny, TooFewHealthyMembers, 1, 2 },
 
         // For what can wait all others must serve.
-        { "SSS", Defragment, 1, Go, OthersServe, 2, 2 },
-        { "SSSSN", Defragment, 1, Wait, TooFewOthers, 3, 4 },
-        { "SS", Defragment, 1, No, TooFewOthers, 1, 2 },
-        { "NNN", Defragment, 1, Wait, TooFewOthers, 0, 2 },
+        { "SSS", Defragment, 1, Allow, EnoughHealthyMembers, 2, 2 },
+        { "SSSSN", Defragment, 1, Wait, TooFewHealthyMembers, 3, 4 },
+        { "SS", Defragment, 1, Deny, TooFewHealthyMembers, 1, 2 },
+        { "NNN", Defragment, 1, Wait, TooFewHealthyMembers, 0, 2 },
 
         // Membership changes count in the size they lead to.
-        { "SSS", Add, 0, Go, OthersServe, 3, 3 },
-        { "SSN", Add, 0, Wait, TooFewOthers, 2, 3 },
-        { "S", Add, 0, Go, OthersServe, 1, 1 },
-        { "SS", Add, 0, Go, OthersServe, 2, 2 },
-        { "NSS", Remove, 1, Go, OthersServe, 2, 2 },
-        { "SSN", Remove, 1, Wait, TooFewOthers, 1, 2 },
-        { "SSS", Remove, 1, Go, OthersServe, 2, 2 },
+        { "SSS", Add, 0, Allow, EnoughHealthyMembers, 3, 3 },
+        { "SSN", Add, 0, Wait, TooFewHealthyMembers, 2, 3 },
+        { "S", Add, 0, Allow, EnoughHealthyMembers, 1, 1 },
+        { "SS", Add, 0, Allow, EnoughHealthyMembers, 2, 2 },
+        { "NSS", Remove, 1, Allow, EnoughHealthyMembers, 2, 2 },
+        { "SSN", Remove, 1, Wait, TooFewHealthyMembers, 1, 2 },
+        { "SSS", Remove, 1, Allow, EnoughHealthyMembers, 2, 2 },
     };
 
     [Theory]
@@ -70,9 +70,9 @@ public sealed partial class QuorumRuleTests
 
         EtcdQuorumDecision decision = QuorumRule.Decide(new Disruption(step, [.. view.Quorum.Topology.Members.Take(touched)]), view);
 
-        Assert.Equal((verdict, reason, staying, quorum), (decision.Verdict, decision.Reason, decision.Staying, decision.Quorum));
+        Assert.Equal((verdict, reason, staying, quorum), (decision.Verdict, decision.Reason, decision.Remaining, decision.Quorum));
         Assert.NotEmpty(decision.Text);
-        Assert.Equal(verdict == Go, decision.Remedy.Length == 0);
+        Assert.Equal(verdict == Allow, decision.Remedy.Length == 0);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed partial class QuorumRuleTests
 
         Assert.Equal((Wait, "2 of 4 voters are healthy once a member is added, quorum 3: infra0: down"), (add.Verdict, add.Text));
         Assert.Equal("Bring up infra0 first, or remove it (Remove-EtcdMember) or replace it (Repair-EtcdMember).", add.Remedy);
-        Assert.Equal(Go, Decide(View("NSS"), Remove).Verdict);
+        Assert.Equal(Allow, Decide(View("NSS"), Remove).Verdict);
     }
 
     [Fact]
@@ -101,16 +101,16 @@ public sealed partial class QuorumRuleTests
     [Fact]
     public void Fault45_Nothing_is_disturbed_before_the_cluster_has_been_steady_and_a_loss_must_last_to_count()
     {
-        Assert.Equal((Wait, NotSteady), Verdict(View("SSS") with { SteadyFor = TimeSpan.FromSeconds(4) }));
-        Assert.Equal((Wait, NoSteadyLeader), Verdict(View("SSS") with { Leader = null }));
-        Assert.Equal((Wait, NotSteady), Verdict(View("NNN") with { LostFor = TimeSpan.FromSeconds(29) }));
-        Assert.Equal((Go, QuorumIsLost), Verdict(View("NNN") with { LostFor = TimeSpan.FromSeconds(30) }));
+        Assert.Equal((Wait, NotStable), Verdict(View("SSS") with { StableFor = TimeSpan.FromSeconds(4) }));
+        Assert.Equal((Wait, NoStableLeader), Verdict(View("SSS") with { Leader = null }));
+        Assert.Equal((Wait, NotStable), Verdict(View("NNN") with { LostFor = TimeSpan.FromSeconds(29) }));
+        Assert.Equal((Allow, QuorumAlreadyLost), Verdict(View("NNN") with { LostFor = TimeSpan.FromSeconds(30) }));
 
         // Where no etcd runs on two of three hosts, it is no election.
         HostEtcd off = Fit with { Manifest = null };
         ClusterView gone = View("NNN") with { Hosts = new Dictionary<string, HostEtcd> { ["infra1"] = off, ["infra2"] = off }, LostFor = TimeSpan.FromSeconds(4) };
-        Assert.Equal((Wait, NotSteady), Verdict(gone));
-        Assert.Equal((Go, QuorumIsLost), Verdict(gone with { LostFor = TimeSpan.FromSeconds(5) }));
+        Assert.Equal((Wait, NotStable), Verdict(gone));
+        Assert.Equal((Allow, QuorumAlreadyLost), Verdict(gone with { LostFor = TimeSpan.FromSeconds(5) }));
     }
 
     [Fact]
@@ -121,16 +121,16 @@ public sealed partial class QuorumRuleTests
         ClusterView learner = view with { Quorum = view.Quorum with { Members = [members[0] with { IsLearner = true }, .. members[1..]] } };
         ClusterView removed = view with { Quorum = view.Quorum with { Members = members[1..] } };
 
-        Assert.Equal((Go, DoesNotVote), Verdict(learner));
-        Assert.Equal((Go, DoesNotVote), Verdict(removed));
-        Assert.Equal((No, DataCorrupt), Verdict(view with { IsCorrupt = true }));
+        Assert.Equal((Allow, NonVotingMember), Verdict(learner));
+        Assert.Equal((Allow, NonVotingMember), Verdict(removed));
+        Assert.Equal((Deny, DataCorrupt), Verdict(view with { IsCorrupt = true }));
 
         // One that does not run is started: that takes nothing away.
-        Assert.Equal((Go, OthersServe), Verdict(View("NSS") with { IsCorrupt = true }));
+        Assert.Equal((Allow, EnoughHealthyMembers), Verdict(View("NSS") with { IsCorrupt = true }));
 
         // One that serves is removed only once its data is known to be odd.
         Assert.Equal(DataCorrupt, Decide(view with { IsCorrupt = true }, Remove).Reason);
-        Assert.Equal(OthersServe, Decide(View("NSS") with { IsCorrupt = true }, Remove).Reason);
+        Assert.Equal(EnoughHealthyMembers, Decide(View("NSS") with { IsCorrupt = true }, Remove).Reason);
     }
 
     [Fact]
@@ -140,19 +140,19 @@ public sealed partial class QuorumRuleTests
         EtcdProcess etcd = EtcdProcess.Read(new("infra0", "etcd|10|100||yes|94B|etcd\u001f--name\u001finfra0\u001e\u001e\n"))[0];
 
         Assert.Equal((Wait, KubeletDown), Verdict(On(view, Fit with { IsKubeletRunning = false })));
-        Assert.Equal((Wait, SeveralEtcds), Verdict(On(view, Fit with { All = [etcd, etcd with { Id = 11 }] })));
+        Assert.Equal((Wait, MultipleEtcdProcesses), Verdict(On(view, Fit with { All = [etcd, etcd with { Id = 11 }] })));
         Assert.Contains("infra0 (process 10,", Decide(On(view, Fit with { All = [etcd, etcd with { Id = 11 }] }), Restart).Text, StringComparison.Ordinal);
     }
 
     [Fact]
     public void How_long_it_has_been_so_is_counted_while_the_same_members_serve_under_the_same_leader()
     {
-        ClusterView first = View("SSS") with { SteadyFor = TimeSpan.Zero, LostFor = TimeSpan.Zero };
+        ClusterView first = View("SSS") with { StableFor = TimeSpan.Zero, LostFor = TimeSpan.Zero };
         var second = TimeSpan.FromSeconds(1);
 
-        Assert.Equal(second, first.After(first, second).SteadyFor);
-        Assert.Equal(TimeSpan.Zero, first.After(first with { Leader = ("1", 6) }, second).SteadyFor);
-        Assert.Equal(TimeSpan.Zero, first.After(View("SSN"), second).SteadyFor);
+        Assert.Equal(second, first.After(first, second).StableFor);
+        Assert.Equal(TimeSpan.Zero, first.After(first with { Leader = ("1", 6) }, second).StableFor);
+        Assert.Equal(TimeSpan.Zero, first.After(View("SSN"), second).StableFor);
         Assert.Equal(TimeSpan.FromSeconds(2), (View("NNN") with { LostFor = default }).After(View("NNN") with { LostFor = second }, second).LostFor);
     }
 
@@ -176,18 +176,18 @@ public sealed partial class QuorumRuleTests
     // While a member's version is not known, etcd keeps to what it was.
     [InlineData("? 3.5.30 3.5.30", null, "3.4.23", null)]
     [InlineData("3.5.30 3.5.30 3.5.30", null, "3.4.23", "-Downgrade")]
-    public void An_etcd_is_followed_only_by_one_that_may_follow_it(string running, string? storage, string wanted, string? told)
+    public void An_etcd_is_followed_only_by_one_that_may_follow_it(string running, string? storage, string desired, string? reported)
     {
         ClusterView view = View("SSS");
         EtcdEndpointHealth[] health =
             [.. running.Split(' ').Select(v => new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = default, Version = v == "?" ? null : v, StorageVersion = storage })];
         view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Zip(health, (m, h) => m with { Health = h })] } };
-        EtcdTopology topology = view.Quorum.Topology with { ImageTag = wanted + "-0" };
+        EtcdTopology topology = view.Quorum.Topology with { ImageTag = desired + "-0" };
 
         EtcdHostException? refusal = RestartRule.Refusal("h", topology.Members[0], EtcdManifest.Write(topology, topology.Members[0]), Fit, view);
 
-        Assert.Equal(told is null, refusal is null);
-        Assert.Contains(told ?? "", refusal?.RecommendedAction ?? "", StringComparison.Ordinal);
+        Assert.Equal(reported is null, refusal is null);
+        Assert.Contains(reported ?? "", refusal?.RecommendedAction ?? "", StringComparison.Ordinal);
 
         // A member may always come back with the image it has.
         HostEtcd same = Fit with { Manifest = EtcdManifest.Write(topology, topology.Members[0]) };
@@ -199,7 +199,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("--name=infra0", "--name=web", "name infra0 → web")]
     [InlineData("peer-urls=https://10.0.0.6:2380", "peer-urls=https://10.0.0.6:2390", "initial-advertise-peer-urls https://10.0.0.6:2380 → https://10.0.0.6:2390")]
     [InlineData("infra1=https://10.0.0.7:2380,", "", "initial-cluster infra0=")]
-    public void A_member_that_runs_is_made_no_other_one(string now, string then, string told)
+    public void A_member_that_runs_is_made_no_other_one(string now, string then, string reported)
     {
         ClusterView view = View("SSS");
         EtcdMember member = view.Quorum.Topology.Members[0];
@@ -207,8 +207,8 @@ public sealed partial class QuorumRuleTests
 
         EtcdHostException? refusal = RestartRule.Refusal("h", member, manifest.Replace(now, then, StringComparison.Ordinal), Fit with { Manifest = manifest }, view);
 
-        Assert.Equal("MemberIdentityChanges", refusal?.ErrorId);
-        Assert.Contains(told, refusal!.Message, StringComparison.Ordinal);
+        Assert.Equal("MemberIdentityConflict", refusal?.ErrorId);
+        Assert.Contains(reported, refusal!.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -231,9 +231,9 @@ public sealed partial class QuorumRuleTests
         var follows = new EtcdEndpointHealth { Endpoint = "", Healthy = true, HasQuorum = false, Took = default };
         EtcdQuorumMember learner = View("N").Quorum.Members[0] with { IsLearner = true, Health = follows };
 
-        Assert.True(ClusterView.Works(learner));
-        Assert.False(ClusterView.Works(learner with { Health = follows with { Healthy = false } }));
-        Assert.False(ClusterView.Works(learner with { IsLearner = false }));
+        Assert.True(ClusterView.IsHealthy(learner));
+        Assert.False(ClusterView.IsHealthy(learner with { Health = follows with { Healthy = false } }));
+        Assert.False(ClusterView.IsHealthy(learner with { IsLearner = false }));
     }
 
     [Theory]
@@ -246,7 +246,7 @@ public sealed partial class QuorumRuleTests
     [InlineData("NNN", false)]
     public void A_member_is_stopped_before_its_removal_only_if_the_others_are_a_quorum_of_the_old_size(string members, bool expected)
     {
-        ClusterView view = On(View(members), Fit with { DataIds = new WalMetadata(0, 1) }) with { SteadyFor = TimeSpan.Zero };
+        ClusterView view = On(View(members), Fit with { DataIds = new WalMetadata(0, 1) }) with { StableFor = TimeSpan.Zero };
 
         Assert.Equal(expected, QuorumRule.CanStopBeforeRemoval(view.Quorum.Topology.Members[0], view));
     }
@@ -282,16 +282,16 @@ public sealed partial class QuorumRuleTests
                 Name = $"infra{i}",
                 Id = $"{i}",
                 Member = i < topology.Members.Count ? topology.Members[i] : null,
-                Service = c switch { 'S' => Serving, 'N' => NotServing, _ => Unknown },
+                ServingState = c switch { 'S' => Serving, 'N' => NotServing, _ => Unknown },
                 Reason = c == 'S' ? "" : "down",
             }),
         ];
         return new ClusterView
         {
-            Quorum = new EtcdQuorum { Topology = topology, Members = all, IsListKnown = members.Contains('S') },
+            Quorum = new EtcdQuorum { Topology = topology, Members = all, IsMemberListKnown = members.Contains('S') },
             Hosts = new Dictionary<string, HostEtcd>(),
             Leader = ("0", 5),
-            SteadyFor = TimeSpan.FromMinutes(1),
+            StableFor = TimeSpan.FromMinutes(1),
             LostFor = TimeSpan.FromMinutes(1),
         };
     }

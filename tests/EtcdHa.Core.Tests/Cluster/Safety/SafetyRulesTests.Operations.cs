@@ -281,7 +281,7 @@ public sealed partial class SafetyRulesTests
         AssertAllows(FreshnessRule.OfContent, withoutKey);
         AssertAllows(FreshnessRule.OfContent, facts with { Topology = first, RunningClusterId = null });
         AssertAllows(FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Topology = Three } });
-        AssertAllows(FreshnessRule.OfContent, With(facts, Host(Three, 0) with { Decisions = new(HasCaKey: true, null) }));
+        AssertAllows(FreshnessRule.OfContent, With(facts, Host(Three, 0) with { AppliedSettings = new(HasCaKey: true, null) }));
         AssertAllows(FreshnessRule.OfContent, With(facts, WithoutCertificates(Host(Three, 0))));
     }
 
@@ -290,12 +290,12 @@ public sealed partial class SafetyRulesTests
     {
         EtcdBackupScheduleSettings own = new(), changed = new() { Interval = TimeSpan.FromHours(1) };
         ClusterFacts withoutTimers = WithQuorum(Facts(Three with { BackupSchedule = own }));
-        ClusterFacts facts = With(withoutTimers, Host(Three, 0) with { Decisions = new(false, changed) });
+        ClusterFacts facts = With(withoutTimers, Host(Three, 0) with { AppliedSettings = new(false, changed) });
 
         AssertRefuses(FreshnessRule.OfContent, facts, Stale, [Install, Upgrade, AddMember, RemoveMember, RepairMember, ChangeMember, Restore]);
         AssertAllows(FreshnessRule.OfContent, withoutTimers);
         AssertAllows(FreshnessRule.OfContent, facts with { Staged = facts.Staged with { Topology = Three } });
-        AssertAllows(FreshnessRule.OfContent, With(facts, Host(Three, 1) with { Decisions = new(false, own) }));
+        AssertAllows(FreshnessRule.OfContent, With(facts, Host(Three, 1) with { AppliedSettings = new(false, own) }));
     }
 
     [Fact]
@@ -472,7 +472,7 @@ public sealed partial class SafetyRulesTests
     private static InspectedHost Unmounted(InspectedHost host) => Edit(host, e => e with { MissingMount = new("/var/lib/etcd", "/etc/fstab") });
 
     private static InspectedHost Marked(InspectedHost host, bool hasStarted = false)
-        => host with { Restore = new RestoreMark("token", "source", new(1, 2), hasStarted, false, false) };
+        => host with { Restore = new RestoreRecord("token", "source", new(1, 2), hasStarted, false, false) };
 
     private static InspectedHost Recording(InspectedHost host, OperationKind kind)
         => host with { Operations = new Dictionary<OperationKind, string> { [kind] = $"Finish-{kind}" } };

@@ -147,7 +147,7 @@ public sealed partial class SafetyRulesTests
     [Fact]
     public void An_interrupted_restore_does_not_block_a_start_once_enough_old_data_is_back()
     {
-        InspectedHost marked = Host(Three, 0) with { Restore = new RestoreMark("token", "source", new(1, 2), false, false, false) };
+        InspectedHost marked = Host(Three, 0) with { Restore = new RestoreRecord("token", "source", new(1, 2), false, false, false) };
 
         Assert.Equal("RestoreUnfinished", Refusal(Facts(Three, marked, Empty(Three, 1)), Install, 0));
         Assert.Null(Refusal(Facts(Three, marked, Empty(Three, 1), Host(Three, 2)), Install, 0, 2));

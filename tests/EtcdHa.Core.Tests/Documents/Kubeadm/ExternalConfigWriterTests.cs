@@ -46,7 +46,7 @@ public sealed class ExternalConfigWriterTests
     }
 
     [Theory]
-    [InlineData("v1.20.2", null, "/ca.crt", "ExternalConfigApiVersion")]
+    [InlineData("v1.20.2", null, "/ca.crt", "ExternalConfigApiVersionUnsupported")]
     [InlineData("v1.36.3", "v1beta2", "/ca.crt", "KubeadmApiVersionTooOld")]
     [InlineData("v1.30.14", "v1beta4", "/ca.crt", "KubeadmApiVersionTooNew")]
     [InlineData("v1.36", null, "/ca.crt", "KubernetesVersionInvalid")]

@@ -55,7 +55,7 @@ public sealed class KubeadmConfigImportTests
         catch (EtcdTopologyException e)
         {
             // Two URLs of one listener, a variable of a flag that the manifest sets, an image that does not start: no topology has these.
-            Assert.Contains(e.ErrorId, new[] { "KubeadmConfigNotTopology", "ExtraEnvShadowed", "ImageTagIncompatible", "ExtraArgOwned" });
+            Assert.Contains(e.ErrorId, new[] { "KubeadmConfigValueUnsupported", "ExtraEnvShadowed", "ImageTagIncompatible", "ExtraArgConflict" });
         }
     }
 
@@ -216,7 +216,7 @@ public sealed class KubeadmConfigImportTests
     {
         string second = Golden.Text("kubeadm-1.36.3/infra1/config.yaml").Replace(old, changed, StringComparison.Ordinal);
 
-        EtcdTopologyException error = Refused("KubeadmConfigContradiction", Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), second);
+        EtcdTopologyException error = Refused("KubeadmConfigConflict", Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), second);
 
         Assert.Contains("0.yaml and 1.yaml have different values for " + what, error.Message, StringComparison.Ordinal);
     }
@@ -227,18 +227,18 @@ public sealed class KubeadmConfigImportTests
         string old = File("v1.30.14", "v1beta3", 0, "http://127.0.0.1:2381");
         KubeadmConfigText[] files = [new("old.yaml", old), new("new.yaml", File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381"))];
 
-        Assert.Contains("-KubernetesVersion", Refused("KubeadmConfigContradiction", [.. files.Select(f => f.Text)]).RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains("-KubernetesVersion", Refused("KubeadmConfigConflict", [.. files.Select(f => f.Text)]).RecommendedAction, StringComparison.Ordinal);
         Assert.Equal("v1.36.3", KubeadmConfigImport.Read(files, "v1.36.3").Topology.KubernetesVersion);
     }
 
     [Theory]
-    [InlineData("10.0.0.6:2380,infra1", "10.0.0.6:2380, infra1", "KubeadmConfigNotTopology")]
-    [InlineData("initial-cluster\n          value: infra0=https://10.0.0.6:2380", "initial-cluster\n          value: infra0=http://10.0.0.6:2380", "KubeadmConfigNotTopology")]
+    [InlineData("10.0.0.6:2380,infra1", "10.0.0.6:2380, infra1", "KubeadmConfigValueUnsupported")]
+    [InlineData("initial-cluster\n          value: infra0=https://10.0.0.6:2380", "initial-cluster\n          value: infra0=http://10.0.0.6:2380", "KubeadmConfigValueUnsupported")]
     [InlineData("infra1=https://10.0.0.7:2380", "infra1=https://etcd1.example.com:2380", "KubeadmConfigMemberAddressUnknown")]
-    [InlineData("infra1=https://10.0.0.7:2380", "infra0=https://10.0.0.7:2380", "KubeadmConfigNotTopology")]
-    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 10.0.0.5", "KubeadmConfigNotTopology")]
-    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2390", "KubeadmConfigNotTopology")]
-    [InlineData("value: infra0\n", "value: other\n", "KubeadmConfigNotTopology")]
+    [InlineData("infra1=https://10.0.0.7:2380", "infra0=https://10.0.0.7:2380", "KubeadmConfigValueUnsupported")]
+    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 10.0.0.5", "KubeadmConfigValueUnsupported")]
+    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2390", "KubeadmConfigValueUnsupported")]
+    [InlineData("value: infra0\n", "value: other\n", "KubeadmConfigValueUnsupported")]
     [InlineData("    name: infra0\nlocal", "    name: infra9\nlocal", "KubeadmConfigMemberNotInCluster")]
     [InlineData("kubernetesVersion: v1.36.3\n", "", "KubeadmConfigVersionMissing")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: stable", "KubeadmConfigVersionMissing")]
@@ -248,7 +248,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\ncaCertificateValidityPeriod: 1h", "ValidityInvalid")]
     [InlineData("serverCertSANs:\n        - \"10.0.0.6\"", "serverCertSANs:\n        - Infra0", "SanInvalid")]
     [InlineData("    local:\n", "    local:\n        dataDir: relative/dir\n", "PathNotAbsolute")]
-    [InlineData("name: initial-cluster-state", "name: client-cert-auth", "ExtraArgOwned")]
+    [InlineData("name: initial-cluster-state", "name: client-cert-auth", "ExtraArgConflict")]
     public void What_a_topology_cannot_say_or_kubeadm_accepts_without_sense_is_refused(string old, string changed, string errorId)
     {
         string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
@@ -289,7 +289,7 @@ public sealed class KubeadmConfigImportTests
     {
         string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
 
-        EtcdTopologyException error = Refused("KubeadmConfigMemberTwice", text, text);
+        EtcdTopologyException error = Refused("KubeadmConfigMemberDuplicate", text, text);
 
         Assert.Contains("0.yaml and 1.yaml both configure member 'infra0'", error.Message, StringComparison.Ordinal);
     }

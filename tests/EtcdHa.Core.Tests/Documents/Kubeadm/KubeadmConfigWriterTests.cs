@@ -180,7 +180,7 @@ public sealed class KubeadmConfigWriterTests
 
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => KubeadmConfigWriter.Write(topology, topology.Members[0], clusterConfigurationOnly: true));
 
-        Assert.Equal("ClusterConfigurationOnlyRefused", error.ErrorId);
+        Assert.Equal("ClusterConfigurationOnlyUnsupported", error.ErrorId);
     }
 
     [Fact]
@@ -190,7 +190,7 @@ public sealed class KubeadmConfigWriterTests
 
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => KubeadmConfigWriter.Write(topology, topology.Members[0]));
 
-        Assert.Equal("KubeadmApiVersionCannotSay", error.ErrorId);
+        Assert.Equal("KubeadmApiFieldUnsupported", error.ErrorId);
     }
 
     [Theory]

@@ -27,7 +27,7 @@ public sealed class KubeletChoiceTests
     public void A_configuration_file_is_refused_where_the_kubelet_would_not_read_its_endpoint()
     {
         EtcdHostException error = Refused(new KubeletOptions(Generation: EtcdKubeletGeneration.ConfigFile), "v1.26.15", Containerd);
-        Assert.Equal("KubeletFieldUnknown", error.ErrorId);
+        Assert.Equal("KubeletFieldUnsupported", error.ErrorId);
         Assert.Contains("-Generation Flags123", error.RecommendedAction, StringComparison.Ordinal);
     }
 
@@ -90,7 +90,7 @@ public sealed class KubeletChoiceTests
     {
         Assert.Equal("ContainerdCriDisabled", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd).ErrorId);
         Assert.Equal("ContainerdCriDisabled", Refused(new KubeletOptions(ContainerRuntimeEndpoint: "unix:///var/run/containerd/containerd.sock"), "v1.36.3", DisabledContainerd).ErrorId);
-        Assert.Equal("ContainerdCriNotLoaded", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd with { HasRefusedFlag = true }).ErrorId); // B36
+        Assert.Equal("ContainerdCriNotLoaded", Refused(new KubeletOptions(), "v1.36.3", DisabledContainerd with { HasUnsupportedCgroupFlag = true }).ErrorId); // B36
     }
 
     [Fact]
@@ -142,13 +142,13 @@ public sealed class KubeletChoiceTests
     [Fact]
     public void A_kubelet_that_does_not_tell_its_version_is_taken_for_the_topologys()
     {
-        KubeletSettings settings = KubeletChoice.Decide("h", new KubeletOptions(), "", "v1.22.17", [CriO]);
+        KubeletSettings settings = KubeletSettingsResolver.Decide("h", new KubeletOptions(), "", "v1.22.17", [CriO]);
         Assert.Equal(EtcdKubeletGeneration.Flags115, settings.Generation);
         Assert.Contains("v1.22.17", Assert.Single(settings.Warnings), StringComparison.Ordinal);
     }
 
     private static KubeletSettings Decide(KubeletOptions options, string version, params ObservedRuntime[] found)
-        => KubeletChoice.Decide("infra0", options, version, "v1.36.3", found);
+        => KubeletSettingsResolver.Decide("infra0", options, version, "v1.36.3", found);
 
     private static EtcdHostException Refused(KubeletOptions options, string version, params ObservedRuntime[] found)
         => Assert.Throws<EtcdHostException>(() => Decide(options, version, found));

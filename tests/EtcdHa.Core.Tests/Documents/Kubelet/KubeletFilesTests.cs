@@ -69,7 +69,7 @@ public sealed class KubeletFilesTests
     {
         var options = new KubeletOptions();
 
-        KubeletSettings settings = KubeletChoice.Decide("infra0", options, version, "v1.36.3", []);
+        KubeletSettings settings = KubeletSettingsResolver.Decide("infra0", options, version, "v1.36.3", []);
 
         Assert.Equal($"[Service]\nExecStart=\nExecStart=/usr/bin/kubelet {arguments}\nRestart=always\n", KubeletFiles.DropIn(options, settings));
         Assert.Contains("no container runtime was found", Assert.Single(settings.Warnings), StringComparison.Ordinal);
@@ -127,8 +127,8 @@ public sealed class KubeletFilesTests
     public void B33_A_kubelet_with_flags_has_no_place_for_further_fields()
     {
         var options = new KubeletOptions(Setting: """{"failSwapOn":false}""");
-        EtcdHostException error = Assert.Throws<EtcdHostException>(() => KubeletChoice.Decide("infra0", options, "v1.26.15", "v1.36.3", []));
-        Assert.Equal("KubeletSettingWithoutFile", error.ErrorId);
+        EtcdHostException error = Assert.Throws<EtcdHostException>(() => KubeletSettingsResolver.Decide("infra0", options, "v1.26.15", "v1.36.3", []));
+        Assert.Equal("KubeletSettingUnsupported", error.ErrorId);
     }
 
     [Theory]
@@ -136,9 +136,9 @@ public sealed class KubeletFilesTests
     [InlineData("[Service]\nEnvironment=\"HTTPS_PROXY=http://u:sesame@proxy\" \"MORE=--v=2\"\n# Slice=x --gone=1\nExecStart=\nExecStart=/usr/bin/kubelet --config=/x \\\n  --pod-infra-container-image=registry.example/pause:3.2 --runtime-request-timeout=15m\n", "Environment, --v, --pod-infra-container-image, --runtime-request-timeout")]
     [InlineData("kind: KubeletConfiguration\ncgroupDriver: cgroupfs\nfailSwapOn: false\nevictionHard:\n  memory.available: 5%\n", "failSwapOn, evictionHard")]
     public void B40_What_a_file_sets_and_the_new_ones_do_not_is_named_without_its_value(string old, string lost)
-        => Assert.Equal(lost, string.Join(", ", KubeletFiles.Lost(old, new KubeletOptions(), Page)));
+        => Assert.Equal(lost, string.Join(", ", KubeletFiles.DroppedSettings(old, new KubeletOptions(), Page)));
 
     [Fact]
     public void B40_A_flag_whose_field_is_given_is_not_lost()
-        => Assert.Empty(KubeletFiles.Lost("ExecStart=/usr/bin/kubelet --runtime-request-timeout=15m", new KubeletOptions(Setting: """{"runtimeRequestTimeout":"15m"}"""), Page));
+        => Assert.Empty(KubeletFiles.DroppedSettings("ExecStart=/usr/bin/kubelet --runtime-request-timeout=15m", new KubeletOptions(Setting: """{"runtimeRequestTimeout":"15m"}"""), Page));
 }

@@ -50,7 +50,7 @@ public sealed class RuntimeFactsTests
     public void B36_The_flag_of_the_whole_plugin_keeps_it_from_loading_since_containerd_1_3(string? version, string config, bool serves, string driver)
     {
         ObservedRuntime runtime = Containerd(config, version);
-        Assert.Equal((serves, !serves, driver), (runtime.ServesCri, runtime.HasRefusedFlag, runtime.CgroupDriver));
+        Assert.Equal((serves, !serves, driver), (runtime.ServesCri, runtime.HasUnsupportedCgroupFlag, runtime.CgroupDriver));
     }
 
     [Theory]

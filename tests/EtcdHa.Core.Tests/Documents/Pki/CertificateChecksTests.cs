@@ -158,8 +158,8 @@ public sealed class CertificateChecksTests : IDisposable
         using RSA weak = RSA.Create(1024);
         string noSigning = Foreign.Authority(key, "CN=x", X509KeyUsageFlags.DigitalSignature).ExportCertificatePem();
 
-        Assert.Equal("CertificateNotCA", ErrorOf(leaf.Pem, Make.Key(leaf), Make.Now));
-        Assert.Equal("CertificateNotCA", ErrorOf(noSigning, null, Make.Now));
+        Assert.Equal("CertificateNotCa", ErrorOf(leaf.Pem, Make.Key(leaf), Make.Now));
+        Assert.Equal("CertificateNotCa", ErrorOf(noSigning, null, Make.Now));
         Assert.Equal("CertificateKeyMismatch", ErrorOf(_authority.Pem, Make.Key(other), Make.Now));
         Assert.Equal("CertificateKeyUnreadable", ErrorOf(_authority.Pem, CertificateKey.FromPem("x"u8), Make.Now));
         Assert.Equal("CertificateExpired", ErrorOf(_authority.Pem, null, Make.Now.AddYears(11)));
@@ -177,8 +177,8 @@ public sealed class CertificateChecksTests : IDisposable
         OidCollection both = [new Oid(Oids.ServerAuth), new Oid(Oids.ClientAuth)];
         string With(X509Extension extension) => Foreign.Authority(key, "CN=x", more: extension).ExportCertificatePem();
 
-        Assert.Equal("CertificateNotCA", ErrorOf(With(new X509EnhancedKeyUsageExtension(server, false)), null, Make.Now));
-        Assert.Equal("CertificateNotCA", ErrorOf(With(new X509Extension("1.2.3.4", [5, 0], critical: true)), null, Make.Now));
+        Assert.Equal("CertificateNotCa", ErrorOf(With(new X509EnhancedKeyUsageExtension(server, false)), null, Make.Now));
+        Assert.Equal("CertificateNotCa", ErrorOf(With(new X509Extension("1.2.3.4", [5, 0], critical: true)), null, Make.Now));
         Assert.Empty(CertificateChecks.CheckCa(With(new X509EnhancedKeyUsageExtension(both, false)), null, Make.Now));
         Assert.Empty(CertificateChecks.CheckCa(With(new X509Extension("1.2.3.4", [5, 0], critical: false)), null, Make.Now));
     }

@@ -19,7 +19,7 @@ public sealed class CertificateReviewTests
     public void A_month_before_its_end_it_is_a_warning_and_a_week_before_an_error(
         int days, EtcdCertificateState state, EtcdCheckSeverity severity, int left)
     {
-        EtcdFoundCertificate row = Of(Leaf.Pem, Authority.Pem, Server, Make.Now.AddDays(days).AddMinutes(-1));
+        EtcdCertificateStatus row = Of(Leaf.Pem, Authority.Pem, Server, Make.Now.AddDays(days).AddMinutes(-1));
         Assert.Equal((state, severity, left), (row.State, row.Severity, row.DaysLeft));
     }
 
@@ -29,8 +29,8 @@ public sealed class CertificateReviewTests
         PemWithKey other = Make.Authority();
         Assert.Equal(EtcdCertificateState.Ok, Of(Leaf.Pem, other.Pem + Authority.Pem, Server).State);
 
-        EtcdFoundCertificate foreign = Of(Leaf.Pem, other.Pem, Server);
-        Assert.Equal((EtcdCertificateState.WrongCa, null), (foreign.State, foreign.AuthoritySha256));
+        EtcdCertificateStatus foreign = Of(Leaf.Pem, other.Pem, Server);
+        Assert.Equal((EtcdCertificateState.WrongCa, null), (foreign.State, foreign.CaSha256));
         Assert.Equal("signed by another CA with the same name, 'CN=etcd-ca'", Assert.Single(foreign.Findings).Text);
 
         using var root = new TestCa();
@@ -43,7 +43,7 @@ public sealed class CertificateReviewTests
     [Fact]
     public void Names_of_the_topology_that_are_missing_are_told()
     {
-        EtcdFoundCertificate row = Of(Leaf.Pem, Authority.Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")));
+        EtcdCertificateStatus row = Of(Leaf.Pem, Authority.Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")));
         Assert.Equal(new EtcdCertificateFinding(EtcdCertificateState.SanMissing, "SAN missing: DNS infra9, IP 10.0.0.15"), Assert.Single(row.Findings));
     }
 
@@ -51,26 +51,26 @@ public sealed class CertificateReviewTests
     public void A_CA_that_ends_before_its_leaf_and_one_beside_another_are_told()
     {
         PemWithKey old = Make.Authority(now: Make.Now.AddYears(-10).AddDays(60));
-        Assert.Equal(EtcdCertificateState.CaEndsFirst, Of(Make.Leaf(old, Server).Pem, old.Pem, Server).State);
+        Assert.Equal(EtcdCertificateState.CaExpiresFirst, Of(Make.Leaf(old, Server).Pem, old.Pem, Server).State);
 
-        EtcdFoundCertificate bundle = Of(Authority.Pem + old.Pem, null, null, name: "etcd/ca");
-        Assert.Equal((EtcdCertificateState.BundleLeftover, 2), (bundle.State, bundle.CertificateCount));
+        EtcdCertificateStatus bundle = Of(Authority.Pem + old.Pem, null, null, name: "etcd/ca");
+        Assert.Equal((EtcdCertificateState.MultipleCas, 2), (bundle.State, bundle.CertificateCount));
         Assert.Equal(EtcdCertificateState.WrongCa, Of(Leaf.Pem, null, null, name: "etcd/ca").State);
     }
 
     [Fact]
     public void Of_several_findings_the_gravest_is_the_state_and_what_is_no_certificate_says_nothing_else()
     {
-        EtcdFoundCertificate row = Of(Leaf.Pem, Make.Authority().Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")), Make.Now.AddYears(2));
+        EtcdCertificateStatus row = Of(Leaf.Pem, Make.Authority().Pem, Make.Profile("etcd/server", new EtcdMember("infra9", "10.0.0.15")), Make.Now.AddYears(2));
         Assert.Equal(EtcdCertificateState.Expired, row.State);
         Assert.Equal([EtcdCertificateState.Expired, EtcdCertificateState.WrongCa, EtcdCertificateState.SanMissing], row.Findings.Select(f => f.State));
 
-        EtcdFoundCertificate junk = Of("junk", Authority.Pem, Server);
+        EtcdCertificateStatus junk = Of("junk", Authority.Pem, Server);
         Assert.Equal((EtcdCertificateState.Unreadable, null, null), (junk.State, junk.NotAfter, junk.DaysLeft));
     }
 
-    private static EtcdFoundCertificate Of(
-        string pem, string? authority, CertificateProfile? profile, DateTimeOffset? now = null, string name = "etcd/server")
+    private static EtcdCertificateStatus Of(
+        string pem, string? ca, CertificateProfile? profile, DateTimeOffset? now = null, string name = "etcd/server")
         => new CertificateReview(now ?? Make.Now, TimeSpan.FromDays(30)).Of(
-            new() { Topology = Make.Topology(), Source = default, Name = name, Path = "/x" }, pem, authority, profile);
+            new() { Topology = Make.Topology(), Source = default, Name = name, Path = "/x" }, pem, ca, profile);
 }

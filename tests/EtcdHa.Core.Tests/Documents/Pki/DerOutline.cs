@@ -12,13 +12,13 @@ internal static class DerOutline
     public static string OfAuthority(string pem) => Of(pem, (notBefore, notAfter) => $"lasting {notAfter - notBefore}");
 
     /// <param name="pem">The leaf.</param>
-    /// <param name="authorityPem">Its CA.</param>
+    /// <param name="caPem">Its CA.</param>
     /// <param name="beginsWithAuthority">True: it is said whether the leaf begins with its CA; it then lasts the seconds longer that it was made after it.</param>
-    public static string OfLeaf(string pem, string authorityPem, bool beginsWithAuthority)
+    public static string OfLeaf(string pem, string caPem, bool beginsWithAuthority)
     {
-        DateTimeOffset authority = CertificateDocument.TryRead(authorityPem, out _)!.NotBefore;
+        DateTimeOffset ca = CertificateDocument.TryRead(caPem, out _)!.NotBefore;
         return Of(pem, (notBefore, notAfter) => beginsWithAuthority
-            ? $"beginning {notBefore - authority} after the CA, lasting {Math.Floor((notAfter - notBefore).TotalMinutes)} min"
+            ? $"beginning {notBefore - ca} after the CA, lasting {Math.Floor((notAfter - notBefore).TotalMinutes)} min"
             : $"lasting {notAfter - notBefore}");
     }
 

@@ -23,11 +23,11 @@ public class GoldenCertificateTests
     {
         EtcdTopology topology = golden.CertificateTopology();
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
-        using PemWithKey authority = CertificateFactory.CreateCa(
+        using PemWithKey ca = CertificateFactory.CreateCa(
             topology.KeyAlgorithm, Make.Now, topology.CaCertificateValidity, rules, algorithm => Make.SharedKey(algorithm, 0));
-        using IssuingCa issuer = Make.Issuer(authority);
+        using IssuingCa issuer = Make.Issuer(ca);
         string theirAuthority = golden.Certificate(KubeadmCertificates.CaName);
-        List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.CaName, DerOutline.OfAuthority(theirAuthority), DerOutline.OfAuthority(authority.Pem))];
+        List<(string Name, string Theirs, string Ours)> outlines = [(KubeadmCertificates.CaName, DerOutline.OfAuthority(theirAuthority), DerOutline.OfAuthority(ca.Pem))];
         using PrivateKey key = Make.SharedKey(topology.KeyAlgorithm, 1);
         foreach (CertificateProfile profile in golden.Leaves())
         {
@@ -36,7 +36,7 @@ public class GoldenCertificateTests
             outlines.Add((
                 profile.Name,
                 DerOutline.OfLeaf(golden.Certificate(profile.Name), theirAuthority, rules.LeafBackdating is null),
-                DerOutline.OfLeaf(leaf.Pem, authority.Pem, rules.LeafBackdating is null)));
+                DerOutline.OfLeaf(leaf.Pem, ca.Pem, rules.LeafBackdating is null)));
         }
 
         return outlines;
@@ -48,10 +48,10 @@ public class GoldenCertificateTests
     {
         var golden = new GoldenCase(name);
         EtcdTopology known = golden.CertificateTopology();
-        using X509Certificate2 authority = X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(KubeadmCertificates.CaName)).Single());
-        byte[]? theirs = authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>().SingleOrDefault()?.SubjectKeyIdentifierBytes.ToArray();
+        using X509Certificate2 ca = X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(KubeadmCertificates.CaName)).Single());
+        byte[]? theirs = ca.Extensions.OfType<X509SubjectKeyIdentifierExtension>().SingleOrDefault()?.SubjectKeyIdentifierBytes.ToArray();
 
-        Assert.Equal(IdentifierByNet(authority, KubeadmCertificateRules.Of(known).SubjectKeyIdentifier), theirs);
+        Assert.Equal(IdentifierByNet(ca, KubeadmCertificateRules.Of(known).SubjectKeyIdentifier), theirs);
     }
 
     [Theory]
@@ -62,7 +62,7 @@ public class GoldenCertificateTests
         EtcdTopology known = golden.CertificateTopology();
         Assert.All([known, known with { KubernetesVersion = "v1.13.12" }, known with { KubernetesVersion = KubernetesReleases.NewestVersion }], topology =>
         {
-            string authority = golden.Certificate(KubeadmCertificates.CaName);
+            string ca = golden.Certificate(KubeadmCertificates.CaName);
             foreach (CertificateProfile profile in KubeadmCertificates.LeavesOf(topology, topology.Members[0]))
             {
                 using X509Certificate2 leaf = X509CertificateLoader.LoadCertificate(Pem.Certificates(golden.Certificate(profile.Name)).Single());
@@ -71,10 +71,10 @@ public class GoldenCertificateTests
                 DateTimeOffset now = new DateTimeOffset(leaf.NotBefore).AddSeconds(1);
                 bool expires = now > leaf.NotAfter;
                 CertificateKey key = CertificateKey.FromPublicKeyInfo(leaf.PublicKey.ExportSubjectPublicKeyInfo());
-                IReadOnlyList<string> findings = CertificateChecks.CheckLeaf(golden.Certificate(profile.Name), key, authority, profile, topology.KeyAlgorithm, now);
+                IReadOnlyList<string> findings = CertificateChecks.CheckLeaf(golden.Certificate(profile.Name), key, ca, profile, topology.KeyAlgorithm, now);
                 Assert.Equal(expires, findings.Count == 1 && findings[0].StartsWith("expired", StringComparison.Ordinal));
                 Assert.True(expires || findings.Count == 0, string.Join('\n', findings));
-                Assert.Equal(expires, CertificateChecks.CheckCa(authority, null, now).Any());
+                Assert.Equal(expires, CertificateChecks.CheckCa(ca, null, now).Any());
             }
         });
     }

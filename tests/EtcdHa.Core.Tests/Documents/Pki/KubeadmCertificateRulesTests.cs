@@ -16,7 +16,7 @@ public class KubeadmCertificateRulesTests
     [Theory]
     [InlineData("1.21.14", false)]
     [InlineData("1.22.0", true)]
-    public void The_CA_names_itself_since_1_22(string version, bool expected) => Assert.Equal(expected, Of(version).CaNamesItself);
+    public void The_CA_names_itself_since_1_22(string version, bool expected) => Assert.Equal(expected, Of(version).CaHasDnsSan);
 
     [Theory]
     [InlineData("1.24.17", false, 0)]
@@ -78,8 +78,8 @@ public class KubeadmCertificateRulesTests
     {
         KubeadmCertificateRules rules = Of(version);
         DateTimeOffset later = Make.Now.AddDays(365);
-        using PemWithKey authority = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, rules);
-        using IssuingCa issuer = Make.Issuer(authority);
+        using PemWithKey ca = CertificateFactory.CreateCa(EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.TenYears, rules);
+        using IssuingCa issuer = Make.Issuer(ca);
         using PemWithKey leaf = CertificateFactory.CreateLeaf(Make.Profile(KubeadmCertificates.ServerName), issuer, EtcdKeyAlgorithm.EcdsaP256, later, Make.Year, rules);
         using X509Certificate2 read = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
 
@@ -91,8 +91,8 @@ public class KubeadmCertificateRulesTests
     [Fact]
     public void A_CA_with_an_identifier_is_repeated_by_the_leaves_of_every_version()
     {
-        using PemWithKey authority = Make.Authority();
-        using IssuingCa issuer = Make.Issuer(authority);
+        using PemWithKey ca = Make.Authority();
+        using IssuingCa issuer = Make.Issuer(ca);
         using PemWithKey leaf = CertificateFactory.CreateLeaf(Make.Profile(KubeadmCertificates.ServerName), issuer, EtcdKeyAlgorithm.EcdsaP256, Make.Now, Make.Year, Of("1.16.2"));
         using X509Certificate2 read = X509CertificateLoader.LoadCertificate(Pem.Certificates(leaf.Pem).Single());
 

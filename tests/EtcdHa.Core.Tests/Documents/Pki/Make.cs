@@ -34,11 +34,11 @@ internal static class Make
         return PrivateKey.TryRead(pem.AsSpan(), out _)!;
     }
 
-    public static IssuingCa Issuer(PemWithKey authority) => IssuingCa.Read(authority.Pem, authority.KeyPem.Span);
+    public static IssuingCa Issuer(PemWithKey ca) => IssuingCa.Read(ca.Pem, ca.KeyPem.Span);
 
-    public static PemWithKey Leaf(PemWithKey authority, CertificateProfile profile, DateTimeOffset? now = null, TimeSpan? validity = null)
+    public static PemWithKey Leaf(PemWithKey ca, CertificateProfile profile, DateTimeOffset? now = null, TimeSpan? validity = null)
     {
-        using IssuingCa issuer = Issuer(authority);
+        using IssuingCa issuer = Issuer(ca);
         return CertificateFactory.CreateLeaf(profile, issuer, EtcdKeyAlgorithm.EcdsaP256, now ?? Now, validity ?? Year);
     }
 

@@ -33,7 +33,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     public void Fault67_A_copied_database_is_not_sealed()
     {
         EtcdSnapshot read = Read(Whole[..^SHA256.HashSizeInBytes]);
-        Assert.Equal(EtcdSnapshotIntegrity.Unsealed, read.Integrity);
+        Assert.Equal(EtcdSnapshotIntegrity.NoChecksum, read.Integrity);
         Assert.Equal(Read(Whole).DataHash, read.DataHash);
     }
 
@@ -42,7 +42,7 @@ public sealed class DamagedSnapshotTests(ITestOutputHelper output)
     {
         byte[] bytes = Whole[..^SHA256.HashSizeInBytes];
         bytes[40] ^= 1;
-        Assert.Equal(EtcdSnapshotIntegrity.Unsealed, Read(bytes).Integrity);
+        Assert.Equal(EtcdSnapshotIntegrity.NoChecksum, Read(bytes).Integrity);
     }
 
     [Theory]

@@ -17,7 +17,7 @@ public sealed class SnapshotReaderTests
         Assert.Equal(EtcdSnapshotIntegrity.Verified, read.Integrity);
 
         // etcdutl hashkv was run on these, which writes to them.
-        Assert.Equal(version is "3.6.14" or "3.7.0" ? [EtcdSnapshotFault.SealOutdated] : [], read.Findings.Select(f => f.Fault));
+        Assert.Equal(version is "3.6.14" or "3.7.0" ? [EtcdSnapshotFault.ChecksumOutdated] : [], read.Findings.Select(f => f.Fault));
         Assert.Equal(status.GetProperty("hash").GetUInt32(), read.StatusHash);
         Assert.Equal(status.GetProperty("revision").GetInt64(), read.Revision);
         Assert.Equal(status.GetProperty("totalSize").GetInt64(), read.DatabaseSize);

@@ -48,7 +48,7 @@ public sealed class FlagOrderTests
         Assert.Equal(joined, BootstrapFlags.Keep(Topology, Desired, joined));
         Assert.Equal(grown, BootstrapFlags.Keep(Topology with { ClusterId = "beef" }, Desired, grown));
         Assert.Equal(Desired, BootstrapFlags.Keep(Topology, Desired, grown));
-        Assert.True(BootstrapFlags.DifferAtMost(Desired, grown));
+        Assert.True(BootstrapFlags.AreEquivalent(Desired, grown));
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class FlagOrderTests
         string found = Reordered(Desired.Replace(old, changed, StringComparison.Ordinal), 0);
 
         Assert.Equal(Desired, BootstrapFlags.Keep(Topology, Desired, found));
-        Assert.False(BootstrapFlags.DifferAtMost(Desired, found));
+        Assert.False(BootstrapFlags.AreEquivalent(Desired, found));
     }
 
     [Fact]

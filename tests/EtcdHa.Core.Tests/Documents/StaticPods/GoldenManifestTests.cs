@@ -53,7 +53,7 @@ public sealed class GoldenManifestTests
 
         var refusal = Assert.Throws<EtcdTopologyException>(() => EtcdPodSpec.Of(config));
 
-        Assert.Equal("KubernetesVersionUnknown", refusal.ErrorId);
+        Assert.Equal("KubernetesVersionUnsupported", refusal.ErrorId);
     }
 
     [Theory]

@@ -54,7 +54,7 @@ public sealed class ManifestImportTests
     {
         var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(Members(Golden.Text(file)), new()));
 
-        Assert.Contains(refusal.ErrorId, new[] { "ExtraArgUnknownToEtcd", "ExtraArgNamedTwice", "ImageTagIncompatible" });
+        Assert.Contains(refusal.ErrorId, new[] { "ExtraArgUnsupported", "ExtraArgAliasConflict", "ImageTagIncompatible" });
     }
 
     [Theory]
@@ -153,7 +153,7 @@ public sealed class ManifestImportTests
 
         var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(members, new()));
 
-        Assert.Equal("KubeadmConfigNotTopology", refusal.ErrorId);
+        Assert.Equal("KubeadmConfigValueUnsupported", refusal.ErrorId);
         Assert.Contains($"infra0: {what} is ", refusal.Message, StringComparison.Ordinal);
     }
 

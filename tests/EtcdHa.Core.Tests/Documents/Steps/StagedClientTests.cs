@@ -70,7 +70,7 @@ public sealed class StagedClientTests : IDisposable
     private void AssertWrong(string finding, DateTimeOffset? now = null)
     {
         EtcdCertificateException error = Assert.Throws<EtcdCertificateException>(() => Read(now));
-        Assert.Equal(("ClientFilesWrong", (object)Member), (error.ErrorId, error.Subject));
+        Assert.Equal(("ClientFilesInvalid", (object)Member), (error.ErrorId, error.Subject));
         Assert.Contains(_folder["infra1/pki"], error.Message, StringComparison.Ordinal);
         Assert.Contains(finding, error.Message, StringComparison.Ordinal);
     }

@@ -55,7 +55,7 @@ public sealed class StepComparerTests
         EtcdHostException error = Assert.Throws<EtcdHostException>(
             () => Compare(Key, new PathState(PathKind.Directory, "root:root", 0, "", 0)));
 
-        Assert.Equal(("HostPathBlocked", (object)Key.Path), (error.ErrorId, error.Subject));
+        Assert.Equal(("HostPathTypeMismatch", (object)Key.Path), (error.ErrorId, error.Subject));
     }
 
     [Theory]

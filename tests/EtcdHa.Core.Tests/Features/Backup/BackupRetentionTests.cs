@@ -13,7 +13,7 @@ public sealed class BackupRetentionTests
         EtcdBackup[] backups = [.. Enumerable.Range(0, 480).Select(i => Backup("a", i * 0.5))];
         EtcdBackup other = Backup("b", 400);
 
-        IReadOnlyList<EtcdBackup> outdated = new BackupRetention(Last: 2, Hourly: 3, Daily: 2, Weekly: 2).Outdated([.. backups, other], _ => true);
+        IReadOnlyList<EtcdBackup> outdated = new BackupRetention(Last: 2, Hourly: 3, Daily: 2, Weekly: 2).SelectForDeletion([.. backups, other], _ => true);
 
         // The newest two; of 10, 9 and 8 o'clock; of the 23rd and the 22nd; of this week and the one that ended on the 20th.
         string[] kept = ["23 10:30", "23 10:00", "23 09:30", "23 08:30", "22 23:30", "20 23:30"];
@@ -26,23 +26,23 @@ public sealed class BackupRetentionTests
     {
         EtcdBackup[] backups = [Backup("a", 0, isVerified: false), Backup("a", 1), Backup("a", 2), Backup("a", 3)];
         var retention = new BackupRetention(1, 0, 0, 0);
-        Assert.Equal([backups[2], backups[3]], retention.Outdated(backups, _ => true));
-        Assert.Equal([backups[1], backups[3]], retention.Outdated(backups, b => b != backups[1]));
-        Assert.Empty(new BackupRetention(4, 0, 0, 0).Outdated(backups, _ => throw new InvalidOperationException("nothing goes")));
+        Assert.Equal([backups[2], backups[3]], retention.SelectForDeletion(backups, _ => true));
+        Assert.Equal([backups[1], backups[3]], retention.SelectForDeletion(backups, b => b != backups[1]));
+        Assert.Empty(new BackupRetention(4, 0, 0, 0).SelectForDeletion(backups, _ => throw new InvalidOperationException("nothing goes")));
     }
 
     [Fact]
     public void The_newest_backup_stays_although_it_is_not_verified()
     {
         EtcdBackup[] backups = [Backup("a", 0, isVerified: false), Backup("a", 1), Backup("a", 2)];
-        Assert.Equal([backups[2]], new BackupRetention(0, 0, 7, 0).Outdated(backups, _ => true));
+        Assert.Equal([backups[2]], new BackupRetention(0, 0, 7, 0).SelectForDeletion(backups, _ => true));
     }
 
     [Fact]
     public void A_verified_backup_stands_for_its_day_rather_than_a_newer_one_that_is_not()
     {
         EtcdBackup[] backups = [Backup("a", 0), Backup("a", 24, isVerified: false), Backup("a", 25)];
-        Assert.Equal([backups[1]], new BackupRetention(0, 0, 2, 0).Outdated(backups, _ => true));
+        Assert.Equal([backups[1]], new BackupRetention(0, 0, 2, 0).SelectForDeletion(backups, _ => true));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class BackupRetentionTests
     {
         EtcdBackup any = Backup("a", 0);
         EtcdBackup[] backups = [.. Enumerable.Range(10, 2).Select(r => any with { Path = $"r{r}", Snapshot = any.Snapshot with { Revision = r } })];
-        Assert.Equal([backups[0]], new BackupRetention(1, 0, 0, 0).Outdated(backups, _ => true));
+        Assert.Equal([backups[0]], new BackupRetention(1, 0, 0, 0).SelectForDeletion(backups, _ => true));
     }
 
     private static EtcdBackup Backup(string cluster, double hoursAgo, bool isVerified = true) => new()
@@ -65,7 +65,7 @@ public sealed class BackupRetentionTests
             Path = "snapshot.db",
             Length = 1,
             Sha256 = "",
-            Findings = isVerified ? [] : [new EtcdSnapshotFinding(EtcdSnapshotFault.SealBroken, "changed")],
+            Findings = isVerified ? [] : [new EtcdSnapshotFinding(EtcdSnapshotFault.ChecksumMismatch, "changed")],
         },
     };
 }

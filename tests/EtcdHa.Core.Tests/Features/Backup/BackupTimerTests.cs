@@ -65,7 +65,7 @@ public sealed class BackupTimerTests
 
         Assert.Equal((Schedule, Schedule), (synced.BackupSchedule, StagedTopology.Read(cluster.StagingPath).BackupSchedule));
         ScheduledBackups added = await cluster["infra1"].Session.QueryAsync(ScheduledBackups.Query(known, known.Members[1]), Token);
-        Assert.Equal((true, Schedule), (added.IsOn, added.Settings));
+        Assert.Equal((true, Schedule), (added.IsEnabled, added.Settings));
     }
 
     // Only the leader's host takes backups, so the only recent backup can be on the host that left.

@@ -33,7 +33,7 @@ public sealed class ClusterBackupTests : IDisposable
 
         EtcdBackup backup = await TakeAsync(cluster, Health(), _files.Path);
 
-        Assert.Equal((true, true, EtcdSnapshotProof.Proven, "infra0"), (backup.IsVerified, backup.IsComplete, backup.Snapshot.LiveProof, backup.Source));
+        Assert.Equal((true, true, EtcdSnapshotHashCheck.Match, "infra0"), (backup.IsVerified, backup.IsComplete, backup.Snapshot.HashCheck, backup.Source));
         Assert.Matches($@"/prod-eu-\d{{4}}-\d\d-\d\dT\d{{6}}Z-r{Known.Revision}\.db$", backup.Path);
         Assert.Equal(Data, File.ReadAllBytes(backup.Path));
         string folder = Path.ChangeExtension(backup.Path, ".cluster");
@@ -48,7 +48,7 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Empty(_warnings);
 
         // A name that is taken is refused before anything is read, and what is there stays.
-        Assert.Equal("EtcdSnapshotUnwritable", await RefusalAsync(cluster, new FakeHealth(), backup.Path));
+        Assert.Equal("SnapshotUnwritable", await RefusalAsync(cluster, new FakeHealth(), backup.Path));
         File.AppendAllText(backup.Path, "more");
         File.Delete(Path.Combine(folder, "ca.crt"));
         EtcdBackup changed = Assert.Single(BackupFiles.FindIn(_files.Path));
@@ -82,7 +82,7 @@ public sealed class ClusterBackupTests : IDisposable
 
         EtcdHaException error = await Assert.ThrowsAnyAsync<EtcdHaException>(() => TakeAsync(cluster, Health(SaveAndBlockAsync), _files["one.db"]));
 
-        Assert.Equal("EtcdSnapshotNotRenamed", error.ErrorId);
+        Assert.Equal("SnapshotRenameFailed", error.ErrorId);
         Assert.Equal(Data, File.ReadAllBytes((string)error.Subject!));
         Assert.Empty(BackupFiles.FindLeftovers(_files.Path, DateTimeOffset.UtcNow.AddDays(2)));
     }
@@ -91,19 +91,19 @@ public sealed class ClusterBackupTests : IDisposable
     public async Task Fault65_A_member_that_breaks_off_is_told_and_the_next_one_gives_the_data_or_there_is_nothing()
     {
         await using TestCluster cluster = await StartAsync();
-        int asked = 0;
+        int requested = 0;
         Task BreakAsync(Stream file)
         {
             file.Write(Data.AsSpan(0, 5000));
-            throw new EtcdClusterException(EtcdError.EtcdSnapshotFailed, "infra0", "connection lost");
+            throw new EtcdClusterException(EtcdError.SnapshotFailed, "infra0", "connection lost");
         }
 
-        EtcdBackup backup = await TakeAsync(cluster, Health(file => asked++ == 0 ? BreakAsync(file) : file.WriteAsync(Data).AsTask()), _files["one.db"]);
+        EtcdBackup backup = await TakeAsync(cluster, Health(file => requested++ == 0 ? BreakAsync(file) : file.WriteAsync(Data).AsTask()), _files["one.db"]);
         Assert.Equal(("infra1", _files["one.db"], true), (backup.Source, backup.Path, backup.IsVerified));
         Assert.Contains("connection lost", Assert.Single(_warnings), StringComparison.Ordinal);
 
-        Assert.Equal("EtcdSnapshotFailed", await RefusalAsync(cluster, Health(BreakAsync), _files["two.db"]));
-        Assert.Equal("EtcdSnapshotUnwritable", await RefusalAsync(cluster, Health(_ => throw new IOException("No space left on device")), _files["two.db"]));
+        Assert.Equal("SnapshotFailed", await RefusalAsync(cluster, Health(BreakAsync), _files["two.db"]));
+        Assert.Equal("SnapshotUnwritable", await RefusalAsync(cluster, Health(_ => throw new IOException("No space left on device")), _files["two.db"]));
         Assert.Equal(["one.cluster", "one.db"], Directory.GetFileSystemEntries(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
@@ -123,7 +123,7 @@ public sealed class ClusterBackupTests : IDisposable
         await using TestCluster cluster = await StartAsync();
         FakeHealth health = Health() with { IsHealthy = (_, _) => false, Alarms = () => ["NOSPACE"] };
         EtcdBackup backup = await TakeAsync(cluster, health, _files.Path);
-        Assert.Equal((true, EtcdSnapshotProof.Unknown), (backup.IsVerified, backup.Snapshot.LiveProof));
+        Assert.Equal((true, EtcdSnapshotHashCheck.Unknown), (backup.IsVerified, backup.Snapshot.HashCheck));
         Assert.Contains(_warnings, w => w.Contains("NOSPACE", StringComparison.Ordinal));
         Assert.Contains(_warnings, w => w.Contains("no quorum", StringComparison.Ordinal));
     }
@@ -136,30 +136,30 @@ public sealed class ClusterBackupTests : IDisposable
             cluster,
             Health() with { Hash = (_, revision) => revision == 0 ? new(1, Known.Revision!.Value + 5, Known.Revision.Value + 9) : throw new EtcdClusterException(EtcdError.EtcdHashFailed, "infra0", "compacted") },
             _files["later.db"]);
-        Assert.Equal((true, EtcdSnapshotProof.NoLongerPossible), (later.IsVerified, later.Snapshot.LiveProof));
+        Assert.Equal((true, EtcdSnapshotHashCheck.Compacted), (later.IsVerified, later.Snapshot.HashCheck));
 
         EtcdBackup other = await TakeAsync(cluster, Health() with { Hash = (m, _) => new(m.Name == "infra1" ? 1 : Known.DataHash!.Value, Known.CompactRevision ?? -1, 1) }, _files["other.db"]);
-        Assert.Equal((false, EtcdSnapshotProof.Different), (other.IsVerified, other.Snapshot.LiveProof));
+        Assert.Equal((false, EtcdSnapshotHashCheck.Mismatch), (other.IsVerified, other.Snapshot.HashCheck));
     }
 
     [Fact]
     public async Task The_data_of_a_corrupt_leader_is_not_taken_while_most_members_agree_on_other()
     {
         await using TestCluster cluster = await StartAsync(members: 3);
-        int asked = 0;
+        int requested = 0;
         FakeHealth health = Health(file =>
         {
-            asked++;
+            requested++;
             return file.WriteAsync(Data).AsTask();
         });
 
         // The leader, infra0, is asked first, and only it has its data.
         EtcdBackup backup = await TakeAsync(
             cluster,
-            health with { Hash = (m, _) => new(m.Name == "infra0" == (asked == 1) ? Known.DataHash!.Value : 1, Known.CompactRevision ?? -1, 1) },
+            health with { Hash = (m, _) => new(m.Name == "infra0" == (requested == 1) ? Known.DataHash!.Value : 1, Known.CompactRevision ?? -1, 1) },
             _files.Path);
 
-        Assert.Equal(("infra1", true, EtcdSnapshotProof.Proven), (backup.Source, backup.IsVerified, backup.Snapshot.LiveProof));
+        Assert.Equal(("infra1", true, EtcdSnapshotHashCheck.Match), (backup.Source, backup.IsVerified, backup.Snapshot.HashCheck));
         Assert.Contains("data of infra0", _warnings[0], StringComparison.Ordinal);
         Assert.StartsWith("1 of 3 members have data that differs", _warnings[1], StringComparison.Ordinal);
     }
@@ -180,7 +180,7 @@ public sealed class ClusterBackupTests : IDisposable
 
         IReadOnlyList<EtcdBackup> backups = BackupFiles.FindIn(_files.Path);
         IEnumerable<string> Outdated() => new BackupRetention(1, 0, 0, 0)
-            .Outdated(BackupFiles.FindIn(_files.Path), b => BackupFiles.IsComplete(b, token)).Select(b => b.Path);
+            .SelectForDeletion(BackupFiles.FindIn(_files.Path), b => BackupFiles.IsIntact(b, token)).Select(b => b.Path);
         Assert.Equal([backups[1].Path], Outdated());
 
         using (FileStream newest = File.OpenWrite(backups[0].Path))
@@ -206,11 +206,11 @@ public sealed class ClusterBackupTests : IDisposable
         EtcdBackup backup = await TakeAsync(cluster, Health(), _files.Path);
         File.Delete(backup.Path);
         string encrypted = backup.Path + EtcdBackup.EncryptedExtension;
-        foreach ((int length, bool isWhole) in ((int, bool)[])[(0, false), (Data.Length + 1000, true)])
+        foreach ((int length, bool isComplete) in ((int, bool)[])[(0, false), (Data.Length + 1000, true)])
         {
             File.WriteAllBytes(encrypted, new byte[length]);
             EtcdBackup found = Assert.Single(BackupFiles.FindIn(_files.Path));
-            Assert.Equal((isWhole, false), (found.IsVerified, BackupFiles.IsComplete(found, TestContext.Current.CancellationToken)));
+            Assert.Equal((isComplete, false), (found.IsVerified, BackupFiles.IsIntact(found, TestContext.Current.CancellationToken)));
         }
     }
 
@@ -218,7 +218,7 @@ public sealed class ClusterBackupTests : IDisposable
     public async Task Backups_that_hosts_took_come_the_newest_first_once_each_and_a_damaged_one_is_told()
     {
         await using TestCluster cluster = await StartAsync();
-        Assert.Equal("EtcdScheduledBackupMissing", (await Assert.ThrowsAsync<EtcdClusterException>(() => BringAsync(cluster, 1))).ErrorId);
+        Assert.Equal("ScheduledBackupNotFound", (await Assert.ThrowsAsync<EtcdClusterException>(() => BringAsync(cluster, 1))).ErrorId);
         Save(cluster.Host, "c-2026-12-22T080000Z-r1.db", Data);
         Save(cluster["infra1"], "c-2026-12-23T080000Z-r2.db", [.. Data[..^1], (byte)~Data[^1]]);
         Save(cluster["infra1"], "notes.db", Data);
@@ -230,7 +230,7 @@ public sealed class ClusterBackupTests : IDisposable
 
         IReadOnlyList<EtcdBackup> all = await BringAsync(cluster, 9);
         Assert.Equal([newest.Path, all[1].Path], BackupFiles.FindIn(_files.Path).Select(b => b.Path));
-        Assert.Equal((true, true, EtcdSnapshotProof.Proven), (all[1].IsVerified, all[1].IsComplete, all[1].Snapshot.LiveProof));
+        Assert.Equal((true, true, EtcdSnapshotHashCheck.Match), (all[1].IsVerified, all[1].IsComplete, all[1].Snapshot.HashCheck));
         Assert.Equal(Data, File.ReadAllBytes(all[1].Path));
     }
 

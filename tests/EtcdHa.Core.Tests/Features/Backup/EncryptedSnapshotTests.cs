@@ -42,9 +42,9 @@ public sealed class EncryptedSnapshotTests : IDisposable
         await EncryptAsync("file.cms", "one", "two");
         await DecryptAsync("file.cms", "one.db", "one");
         await DecryptAsync("file.cms", "two.db", "two");
-        Assert.Equal("SnapshotNotDecrypted", await RefusalAsync(() => DecryptAsync("file.cms", "other.db", "other")));
-        Assert.Equal("SnapshotNotDecrypted", await RefusalAsync(() => DecryptAsync("one.db", "plain.db", "one")));
-        Assert.Equal("EtcdSnapshotUnwritable", await RefusalAsync(() => DecryptAsync("file.cms", "two.db", "one")));
+        Assert.Equal("SnapshotDecryptionFailed", await RefusalAsync(() => DecryptAsync("file.cms", "other.db", "other")));
+        Assert.Equal("SnapshotDecryptionFailed", await RefusalAsync(() => DecryptAsync("one.db", "plain.db", "one")));
+        Assert.Equal("SnapshotUnwritable", await RefusalAsync(() => DecryptAsync("file.cms", "two.db", "one")));
         Assert.False(File.Exists(_files["other.db"]));
     }
 
@@ -59,7 +59,7 @@ public sealed class EncryptedSnapshotTests : IDisposable
         File.WriteAllBytes(_files["changed.cms"], bytes);
 
         Assert.Equal("SnapshotInvalid", await RefusalAsync(() => DecryptAsync("changed.cms", "out.db", "ops")));
-        Assert.Equal("SnapshotNotDecrypted", await RefusalAsync(() => DecryptAsync("cut.cms", "out.db", "ops")));
+        Assert.Equal("SnapshotDecryptionFailed", await RefusalAsync(() => DecryptAsync("cut.cms", "out.db", "ops")));
         Assert.Equal(["changed.cms", "cut.cms", "file.cms", "ops.crt", "ops.key"], Directory.GetFiles(_files.Path).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
@@ -72,12 +72,12 @@ public sealed class EncryptedSnapshotTests : IDisposable
         foreach ((string file, SecureString? secret) in new[] { ("locked.key", null), ("locked.key", Secret("wrong")), ("ops.crt", null), ("none.key", null) })
         {
             Task DecryptAsync() => EncryptedSnapshot.DecryptAsync(_files["file.cms"], _files["out.db"], _files[file], secret, _ => { }, Token);
-            Assert.Equal("RecipientKeyUnusable", (await Assert.ThrowsAsync<EtcdCertificateException>(DecryptAsync)).ErrorId);
+            Assert.Equal("RecipientKeyInvalid", (await Assert.ThrowsAsync<EtcdCertificateException>(DecryptAsync)).ErrorId);
         }
 
         await EncryptedSnapshot.DecryptAsync(_files["file.cms"], _files["out.db"], _files["locked.key"], Secret("open sesame"), _ => { }, Token);
         File.Move(_files["ops.key"], _files["no.crt"]);
-        Assert.Equal("RecipientUnusable", (await Assert.ThrowsAsync<EtcdCertificateException>(() => EncryptAsync("no.cms", "no"))).ErrorId);
+        Assert.Equal("RecipientCertificateInvalid", (await Assert.ThrowsAsync<EtcdCertificateException>(() => EncryptAsync("no.cms", "no"))).ErrorId);
     }
 
     private static async Task<string> RefusalAsync(Func<Task> work) => (await Assert.ThrowsAsync<EtcdStagingException>(work)).ErrorId;

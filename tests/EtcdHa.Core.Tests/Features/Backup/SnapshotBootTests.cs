@@ -26,16 +26,16 @@ public sealed class SnapshotBootTests : IDisposable
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
         string left = Directory.CreateDirectory(host["/var/lib/etcdha/boot.0123"]).FullName;
         Directory.SetLastWriteTimeUtc(left, DateTime.UnixEpoch);
-        List<long> told = [];
+        List<long> reported = [];
 
-        BootedSnapshot booted = await BootAsync(host, etcd, Golden.PathOf(Snapshots + "snapshot.db"), told.Add);
+        BootedSnapshot booted = await BootAsync(host, etcd, Golden.PathOf(Snapshots + "snapshot.db"), reported.Add);
 
         JsonElement member = JsonDocument.Parse(Golden.Text(Snapshots + "endpoint-hashkv.json").Split('\n')[0]).RootElement[0].GetProperty("HashKV");
         Assert.Equal(member.GetProperty("hash").GetUInt32(), booted.Hash.Hash);
         Assert.Equal(member.GetProperty("compact_revision").GetInt64(), booted.Hash.CompactRevision);
         Assert.StartsWith("3.", booted.Version, StringComparison.Ordinal);
         Assert.True(booted.Keys > 0);
-        Assert.Equal([new FileInfo(Golden.PathOf(Snapshots + "snapshot.db")).Length], told);
+        Assert.Equal([new FileInfo(Golden.PathOf(Snapshots + "snapshot.db")).Length], reported);
         Assert.Empty(Directory.GetFileSystemEntries(host["/var/lib/etcdha"]));
         using EtcdClientCredentials client = _ca.Client();
         Assert.True(Assert.Single(await etcd.CheckAllAsync(client)).Healthy);
@@ -50,7 +50,7 @@ public sealed class SnapshotBootTests : IDisposable
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => BootAsync(host, etcd, Golden.PathOf(Snapshots + "endpoint-hashkv.json"), _ => { }));
 
-        Assert.Equal("SnapshotNotBooted", error.ErrorId);
+        Assert.Equal("SnapshotBootFailed", error.ErrorId);
         Assert.Contains("hash", error.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(host["/var/lib/etcdha"]));
     }

@@ -26,17 +26,17 @@ public sealed class SnapshotDownloadTests : IDisposable
         await using TestEtcdCluster cluster = await TestEtcdCluster.StartAsync(ca, size: 1);
         await cluster.EtcdctlAsync("put", "key", new string('v', 100_000));
         using EtcdClientCredentials credentials = ca.Client();
-        var told = new List<(long Came, long All)>();
+        var reported = new List<(long Came, long All)>();
         var health = new FakeHealth
         {
-            Snapshot = file => new EtcdHealthClient().SaveSnapshotAsync(cluster.Endpoints[0], credentials, file, (came, all) => told.Add((came, all))),
+            Snapshot = file => new EtcdHealthClient().SaveSnapshotAsync(cluster.Endpoints[0], credentials, file, (came, all) => reported.Add((came, all))),
         };
 
         EtcdSnapshot read = await SaveAsync(health);
 
         var saved = new FileInfo(Target);
         Assert.Equal((Target, EtcdSnapshotIntegrity.Verified, 1), (read.Path, read.Integrity, read.Keys));
-        Assert.Equal((saved.Length, saved.Length), told[^1]);
+        Assert.Equal((saved.Length, saved.Length), reported[^1]);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, saved.UnixFileMode);
         Assert.Equal([Target], Directory.GetFileSystemEntries(_folder.FullName));
         string status = await cluster.EtcdctlAsync("snapshot", "status", Target, "-w", "json");
@@ -51,7 +51,7 @@ public sealed class SnapshotDownloadTests : IDisposable
     {
         var health = new FakeHealth { Snapshot = file => file.WriteAsync(new byte[length]).AsTask() };
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => SaveAsync(health));
-        Assert.Equal("EtcdSnapshotDamaged", error.ErrorId);
+        Assert.Equal("SnapshotCorrupt", error.ErrorId);
         Assert.Empty(Directory.GetFileSystemEntries(_folder.FullName));
     }
 
@@ -60,7 +60,7 @@ public sealed class SnapshotDownloadTests : IDisposable
     {
         await File.WriteAllTextAsync(Target, "older");
         EtcdStagingException error = await Assert.ThrowsAsync<EtcdStagingException>(() => SaveAsync(new FakeHealth()));
-        Assert.Equal("EtcdSnapshotUnwritable", error.ErrorId);
+        Assert.Equal("SnapshotUnwritable", error.ErrorId);
         Assert.Equal("older", await File.ReadAllTextAsync(Target));
     }
 

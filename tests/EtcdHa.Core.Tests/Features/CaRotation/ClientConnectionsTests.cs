@@ -42,6 +42,6 @@ public sealed class ClientConnectionsTests
         await client.ConnectAsync(IPAddress.Parse(address), port, TestContext.Current.CancellationToken);
 
         Assert.Equal([IPAddress.Parse(address)], await host.Session.QueryAsync(ClientConnections.Query(port), TestContext.Current.CancellationToken));
-        Assert.Equal([IPAddress.Parse(address)], await host.Session.QueryAsync(ClientConnections.OwnQuery(port), TestContext.Current.CancellationToken));
+        Assert.Equal([IPAddress.Parse(address)], await host.Session.QueryAsync(ClientConnections.OutgoingQuery(port), TestContext.Current.CancellationToken));
     }
 }

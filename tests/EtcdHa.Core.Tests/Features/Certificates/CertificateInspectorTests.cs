@@ -30,12 +30,12 @@ public sealed class CertificateInspectorTests : IDisposable
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1);
         await using TestHost host = await HostAsync(etcd.Addresses[0]);
 
-        EtcdFoundCertificate[] rows = await LookAsync(host, TopologyOf(etcd));
+        EtcdCertificateStatus[] rows = await LookAsync(host, TopologyOf(etcd));
 
-        EtcdFoundCertificate file = Of(rows, EtcdCertificateSource.Host, "etcd/server");
-        EtcdFoundCertificate served = Of(rows, EtcdCertificateSource.Served, "etcd/server");
+        EtcdCertificateStatus file = Of(rows, EtcdCertificateSource.Host, "etcd/server");
+        EtcdCertificateStatus served = Of(rows, EtcdCertificateSource.Served, "etcd/server");
         EtcdCertificateFinding finding = Assert.Single(file.Findings);
-        Assert.Equal((EtcdCertificateState.ServedDiffers, EtcdCheckSeverity.Warning), (file.State, file.Severity));
+        Assert.Equal((EtcdCertificateState.ServedMismatch, EtcdCheckSeverity.Warning), (file.State, file.Severity));
         Assert.Contains(file.SerialNumber!, finding.Text, StringComparison.Ordinal);
         Assert.Contains(served.SerialNumber!, finding.Text, StringComparison.Ordinal);
         Assert.Equal(served.SerialNumber, file.ServedSerialNumber);
@@ -51,7 +51,7 @@ public sealed class CertificateInspectorTests : IDisposable
         File.WriteAllText(etcd.PathOf("peer0.crt"), certificate);
         await using TestHost host = await TestHost.CreateAsync();
 
-        EtcdFoundCertificate[] rows = await LookAsync(host, TopologyOf(etcd));
+        EtcdCertificateStatus[] rows = await LookAsync(host, TopologyOf(etcd));
 
         Assert.Equal(EtcdCertificateState.Expired, Of(rows, EtcdCertificateSource.Served, "etcd/peer").State);
         Assert.Equal(-1, Of(rows, EtcdCertificateSource.Served, "etcd/peer").DaysLeft);
@@ -69,10 +69,10 @@ public sealed class CertificateInspectorTests : IDisposable
         string key = File.ReadAllText(etcd.PathOf("server0.key")) + "\n";
         File.WriteAllText(etcd.PathOf("server0.crt"), key + File.ReadAllText(etcd.PathOf("server0.crt")) + "\n" + key);
 
-        EtcdFoundCertificate[] rows = await LookAsync(host, TopologyOf(etcd), directFirst);
+        EtcdCertificateStatus[] rows = await LookAsync(host, TopologyOf(etcd), directFirst);
 
-        EtcdFoundCertificate server = Of(rows, EtcdCertificateSource.Host, "etcd/server");
-        Assert.Equal((etcd.PathOf("server0.crt"), true, 1), (server.Path, server.HasItsKey, server.CertificateCount));
+        EtcdCertificateStatus server = Of(rows, EtcdCertificateSource.Host, "etcd/server");
+        Assert.Equal((etcd.PathOf("server0.crt"), true, 1), (server.Path, server.HasMatchingKey, server.CertificateCount));
         Assert.Equal(Of(rows, EtcdCertificateSource.Served, "etcd/server").SerialNumber, server.SerialNumber);
         Assert.Equal(etcd.PathOf("ca.crt"), Of(rows, EtcdCertificateSource.Host, "etcd/ca").Path);
         Assert.Equal(EtcdCertificateState.Missing, Of(rows, EtcdCertificateSource.Host, "etcd/healthcheck-client").State);
@@ -91,8 +91,8 @@ public sealed class CertificateInspectorTests : IDisposable
     [InlineData("etcd/peer.key", "rm", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key is missing")]
     [InlineData("etcd/peer.key", "truncate -s 9", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key cannot be read as an unencrypted private key")]
     [InlineData("etcd/peer.key", "cp {server}", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key belongs to another certificate")]
-    [InlineData("etcd/peer.key", "chmod 640", EtcdCertificateState.WeakMode, "mode of /etc/kubernetes/pki/etcd/peer.key is 0640")]
-    [InlineData("etcd/peer.crt", "chmod 666", EtcdCertificateState.WeakMode, "its mode is 0666")]
+    [InlineData("etcd/peer.key", "chmod 640", EtcdCertificateState.InsecurePermissions, "mode of /etc/kubernetes/pki/etcd/peer.key is 0640")]
+    [InlineData("etcd/peer.crt", "chmod 666", EtcdCertificateState.InsecurePermissions, "its mode is 0666")]
     public async Task What_is_wrong_with_a_file_is_one_typed_finding_and_a_dead_member_a_row(
         string name, string fault, EtcdCertificateState state, string text)
     {
@@ -100,9 +100,9 @@ public sealed class CertificateInspectorTests : IDisposable
         string[] words = fault.Replace("{server}", host[Pki + "etcd/server.key"], StringComparison.Ordinal).Split(' ');
         TestHost.Run(words[0], [.. words[1..], host[Pki + name]]);
 
-        EtcdFoundCertificate[] rows = await LookAsync(host, TopologyOf("127.0.0.1") with { ClientPort = 1, PeerPort = 2 });
+        EtcdCertificateStatus[] rows = await LookAsync(host, TopologyOf("127.0.0.1") with { ClientPort = 1, PeerPort = 2 });
 
-        EtcdFoundCertificate row = Assert.Single(rows, r => r.Source == EtcdCertificateSource.Host && r.State != EtcdCertificateState.Ok);
+        EtcdCertificateStatus row = Assert.Single(rows, r => r.Source == EtcdCertificateSource.Host && r.State != EtcdCertificateState.Ok);
         Assert.Equal((Pki + "etcd/peer.crt", new EtcdCertificateFinding(state, text)), (row.Path, Assert.Single(row.Findings)));
         Assert.Equal(
             ["dial tcp 127.0.0.1:1: connect: connection refused", "dial tcp 127.0.0.1:2: connect: connection refused"],
@@ -116,10 +116,10 @@ public sealed class CertificateInspectorTests : IDisposable
         host.Install("ip", "echo '10.0.0.7 via 10.9.0.1 dev eth1 src 10.9.0.6 uid 0 '");
         EtcdTopology topology = TopologyOf("127.0.0.1");
 
-        EtcdFoundCertificate[] rows = await LookAsync(host, topology with { Members = [.. topology.Members, new("infra1", "10.0.0.7")], ClientPort = 1, PeerPort = 2 });
+        EtcdCertificateStatus[] rows = await LookAsync(host, topology with { Members = [.. topology.Members, new("infra1", "10.0.0.7")], ClientPort = 1, PeerPort = 2 });
 
         EtcdCertificateFinding finding = Assert.Single(Of(rows, EtcdCertificateSource.Host, "etcd/peer").Findings);
-        Assert.Equal(EtcdCertificateState.PeerSourceMissing, finding.State);
+        Assert.Equal(EtcdCertificateState.PeerAddressNotInSan, finding.State);
         Assert.Contains("10.9.0.6", finding.Text, StringComparison.Ordinal);
     }
 
@@ -140,12 +140,12 @@ public sealed class CertificateInspectorTests : IDisposable
                 - "--etcd-keyfile=/etc/other/client-key.pem"
 
             """);
-        List<EtcdFoundCertificate> rows = [];
+        List<EtcdCertificateStatus> rows = [];
 
-        await Look(host).AtApiServerAsync(Place(TopologyOf("127.0.0.1")), TestHost.Target, rows.Add);
+        await Look(host).InspectApiServerAsync(Place(TopologyOf("127.0.0.1")), TestHost.Target, rows.Add);
 
         Assert.Equal([Pki + "etcd/ca.crt", "/etc/other/client.pem"], rows.Select(r => r.Path));
-        Assert.Equal((EtcdCertificateState.Expiring, EtcdCheckSeverity.Error, 3, true), (rows[1].State, rows[1].Severity, rows[1].DaysLeft, rows[1].HasItsKey));
+        Assert.Equal((EtcdCertificateState.Expiring, EtcdCheckSeverity.Error, 3, true), (rows[1].State, rows[1].Severity, rows[1].DaysLeft, rows[1].HasMatchingKey));
     }
 
     // A member that allows TLS 1.2 only refuses a client without a certificate before the handshake is done.
@@ -178,22 +178,22 @@ public sealed class CertificateInspectorTests : IDisposable
         }
     }
 
-    private static EtcdFoundCertificate Of(EtcdFoundCertificate[] rows, EtcdCertificateSource source, string name)
+    private static EtcdCertificateStatus Of(EtcdCertificateStatus[] rows, EtcdCertificateSource source, string name)
         => Assert.Single(rows, r => r.Source == source && r.Name == name);
 
     private static EtcdTopology TopologyOf(TestEtcdCluster etcd) => TopologyOf(etcd.Addresses[0]);
 
     private static EtcdTopology TopologyOf(string address) => Make.Topology(members: new EtcdMember("infra0", address));
 
-    private static EtcdFoundCertificate Place(EtcdTopology topology)
+    private static EtcdCertificateStatus Place(EtcdTopology topology)
         => new() { Topology = topology, Member = topology.Members[0], Source = default, Name = "", Path = "" };
 
     private static CertificateInspector Look(TestHost host) => new(host.Connector, Review, OperationLog.Silent, TestContext.Current.CancellationToken);
 
-    private static async Task<EtcdFoundCertificate[]> LookAsync(TestHost host, EtcdTopology topology, bool directFirst = true)
+    private static async Task<EtcdCertificateStatus[]> LookAsync(TestHost host, EtcdTopology topology, bool directFirst = true)
     {
-        ConcurrentQueue<EtcdFoundCertificate> rows = [];
-        await Look(host).AtMemberAsync(Place(topology), () => TestHost.Target, directFirst, rows.Enqueue);
+        ConcurrentQueue<EtcdCertificateStatus> rows = [];
+        await Look(host).InspectMemberAsync(Place(topology), () => TestHost.Target, directFirst, rows.Enqueue);
         return [.. rows];
     }
 

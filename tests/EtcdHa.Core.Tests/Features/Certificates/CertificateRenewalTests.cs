@@ -40,15 +40,15 @@ public sealed class CertificateRenewalTests
     public async Task Fault12_With_everything_expired_all_is_renewed_and_the_members_find_each_other_again()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
-        EtcdTopology right = cluster.Topology;
-        cluster.Topology = right with { CertificateValidity = TimeSpan.FromHours(1) };
-        foreach (EtcdMember member in right.Members)
+        EtcdTopology valid = cluster.Topology;
+        cluster.Topology = valid with { CertificateValidity = TimeSpan.FromHours(1) };
+        foreach (EtcdMember member in valid.Members)
         {
             await cluster.StageAsync(member, DateTimeOffset.UtcNow.AddHours(-2));
             cluster.CopyTo(member);
         }
 
-        cluster.Topology = right;
+        cluster.Topology = valid;
         IReadOnlyList<EtcdCertificateRenewal> rows = await cluster.RenewAsync(within: TimeSpan.Zero);
 
         Assert.Empty(cluster.Failures);
@@ -61,12 +61,12 @@ public sealed class CertificateRenewalTests
     public async Task Fault34_A_member_whose_peer_certificate_has_ended_is_restarted_only_once_it_is_renewed()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
-        EtcdTopology right = cluster.Topology;
-        EtcdMember member = right.Members[0];
-        cluster.Topology = right with { CertificateValidity = TimeSpan.FromHours(1) };
+        EtcdTopology valid = cluster.Topology;
+        EtcdMember member = valid.Members[0];
+        cluster.Topology = valid with { CertificateValidity = TimeSpan.FromHours(1) };
         await cluster.StageAsync(member, DateTimeOffset.UtcNow.AddHours(-2));
         cluster.CopyTo(member);
-        cluster.Topology = right;
+        cluster.Topology = valid;
         cluster[0].Write(MemberSteps.ManifestPath, "kind: Pod\n", "600");
 
         EtcdCertificateException refused = await Assert.ThrowsAsync<EtcdCertificateException>(cluster.RestartAsync);
@@ -75,7 +75,7 @@ public sealed class CertificateRenewalTests
         Assert.True(File.Exists(cluster[0][MemberSteps.ManifestPath]));
         await cluster.RenewAsync(names: ["etcd/peer"]);
         Assert.Empty(cluster.Failures);
-        await PeerCertificate.RequireValidAsync(cluster[0].Session, right, member, DateTimeOffset.UtcNow, TestContext.Current.CancellationToken);
+        await PeerCertificate.RequireValidAsync(cluster[0].Session, valid, member, DateTimeOffset.UtcNow, TestContext.Current.CancellationToken);
     }
 
     // The key is there and its certificate is not yet, as after a power cut between the two.
@@ -108,7 +108,7 @@ public sealed class CertificateRenewalTests
         Assert.Empty(await cluster.RenewAsync());
 
         var refused = Assert.IsType<EtcdCertificateException>(Assert.Single(cluster.Failures).Value);
-        Assert.Equal("PeerSourceMissing", refused.ErrorId);
+        Assert.Equal("PeerSourceAddressNotInSan", refused.ErrorId);
         Assert.Contains("10.9.0.6", refused.Message, StringComparison.Ordinal);
         Assert.Equal(before, Enumerable.Range(0, 3).Select(i => cluster.SerialOf(i, "etcd/peer")));
     }
@@ -122,7 +122,7 @@ public sealed class CertificateRenewalTests
         Assert.Empty(await cluster.RenewAsync());
 
         var refused = Assert.IsType<EtcdHostException>(cluster.Failures["infra0"]);
-        Assert.Equal("CertificatesElsewhere", refused.ErrorId);
+        Assert.Equal("CertificatesDirectoryMismatch", refused.ErrorId);
         Assert.Contains(Pki + "etcd/server.crt", refused.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(cluster[0]["/etc/kubernetes/other"]));
     }
@@ -133,16 +133,16 @@ public sealed class CertificateRenewalTests
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync(peerHost: "peer.example.com");
         string[] before = [.. Enumerable.Range(0, 3).Select(i => cluster.SerialOf(i, "etcd/peer"))];
-        EtcdTopology right = cluster.Topology;
-        cluster.Topology = right with { PeerCertSans = [] };
+        EtcdTopology valid = cluster.Topology;
+        cluster.Topology = valid with { PeerCertSans = [] };
 
         Assert.Empty(await cluster.RenewAsync());
 
         var refused = Assert.IsType<EtcdCertificateException>(cluster.Failures["infra0"]);
-        Assert.Equal("PeerCertificateRefused", refused.ErrorId);
+        Assert.Equal("PeerCertificateRejected", refused.ErrorId);
         Assert.Contains("infra1, infra2", refused.Message, StringComparison.Ordinal);
         Assert.Equal(before, Enumerable.Range(0, 3).Select(i => cluster.SerialOf(i, "etcd/peer")));
-        cluster.Topology = right;
+        cluster.Topology = valid;
         Assert.Equal(12, (await cluster.RenewAsync()).Count);
     }
 
@@ -168,7 +168,7 @@ public sealed class CertificateRenewalTests
 
         Assert.Empty(await cluster.RenewAsync());
 
-        Assert.Equal("RenewalAuthorityDiffers", Assert.IsType<EtcdHostException>(Assert.Single(cluster.Failures).Value).ErrorId);
+        Assert.Equal("RenewalCaMismatch", Assert.IsType<EtcdHostException>(Assert.Single(cluster.Failures).Value).ErrorId);
         Assert.False(Directory.Exists(cluster.Folder.CertificatesFolder(cluster.Topology.Members[0])));
     }
 
@@ -179,12 +179,12 @@ public sealed class CertificateRenewalTests
         Directory.Delete(cluster.StagingPath, recursive: true);
         EtcdTopology brief = cluster.Topology with { CaCertificateValidity = TimeSpan.FromHours(1) };
         await cluster.Folder.Ca.EnsureAsync(brief, DateTimeOffset.UtcNow.AddDays(-1), TestContext.Current.CancellationToken);
-        int asked = cluster[0].Traffic.Count;
+        int requested = cluster[0].Traffic.Count;
 
         EtcdCertificateException refused = await Assert.ThrowsAsync<EtcdCertificateException>(() => cluster.RenewAsync());
 
         Assert.Equal("CertificateExpired", refused.ErrorId);
-        Assert.Equal(asked, cluster[0].Traffic.Count);
+        Assert.Equal(requested, cluster[0].Traffic.Count);
     }
 
     [Fact]
@@ -196,9 +196,9 @@ public sealed class CertificateRenewalTests
         EtcdOperation rotation = await cluster.RunAsync(context => new CaRotationProcedure(context, new()));
 
         Assert.Empty(rotation.Errors);
-        EtcdAuthorityUpdate[] rows = [.. rotation.Details.Cast<EtcdAuthorityUpdate>()];
+        EtcdCaRotationResult[] rows = [.. rotation.Details.Cast<EtcdCaRotationResult>()];
         Assert.Equal(3, rows.Length);
-        Assert.All(rows.SelectMany(row => row.Probes), probe => Assert.Equal(probe.IsStaying, probe.IsAccepted));
+        Assert.All(rows.SelectMany(row => row.Probes), probe => Assert.Equal(probe.IsTargetCa, probe.IsAccepted));
         await cluster.RequireHealthyAsync();
     }
 

@@ -11,11 +11,11 @@ public sealed class ApiServerRolloutTests
     [InlineData("a b- c", "b a c", null)]
     [InlineData("a- b-", "a b", null)]
     [InlineData("a", "a", null)]
-    [InlineData("a b! c", "a b", "ApiServerNotBack")]
-    [InlineData("a b-=! c", "", "ApiServerNotBack")]
-    [InlineData("a b?", "", "ApiServerLastReady")]
+    [InlineData("a b! c", "a b", "ApiServerRestartTimeout")]
+    [InlineData("a b-=! c", "", "ApiServerRestartTimeout")]
+    [InlineData("a b?", "", "ApiServerAvailabilityAtRisk")]
     [InlineData("a? b-=", "a", null)]
-    [InlineData("a? b?", "", "ApiServerLastReady")]
+    [InlineData("a? b?", "", "ApiServerAvailabilityAtRisk")]
     public async Task Servers_restart_one_at_a_time_and_the_last_ready_one_stays_up(string given, string restarted, string? errorId)
     {
         FakeServer[] servers = [.. given.Split(' ').Select(text => new FakeServer(text))];
@@ -25,7 +25,7 @@ public sealed class ApiServerRolloutTests
 
     [Theory]
     [InlineData("b", "a", null)]
-    [InlineData("b-", "", "ApiServerLastReady")]
+    [InlineData("b-", "", "ApiServerAvailabilityAtRisk")]
     public async Task A_server_that_was_not_chosen_counts_only_if_it_is_ready(string other, string restarted, string? errorId)
     {
         FakeServer chosen = new("a");
@@ -86,7 +86,7 @@ public sealed class ApiServerRolloutTests
             }
 
             IsReady = ComesBack;
-            return ComesBack ? Task.CompletedTask : throw new EtcdHostException(EtcdError.ApiServerNotBack, HostName, 0, "");
+            return ComesBack ? Task.CompletedTask : throw new EtcdHostException(EtcdError.ApiServerRestartTimeout, HostName, 0, "");
         }
     }
 }

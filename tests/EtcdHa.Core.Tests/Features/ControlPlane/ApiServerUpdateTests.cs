@@ -10,10 +10,10 @@ public sealed class ApiServerUpdateTests
     [Fact]
     public void A_healthy_learner_and_a_healthy_member_of_another_cluster_serve_no_API_server()
     {
-        Assert.Equal("", ApiServerUpdate.Unserved([Served, Served]));
-        Assert.Equal("infra0: the member is a learner", ApiServerUpdate.Unserved([Served, Served with { IsLearner = true }]));
-        Assert.Equal("the members belong to different clusters: a1, b2", ApiServerUpdate.Unserved([Served, Served with { ClusterId = "b2" }]));
+        Assert.Equal("", ApiServerUpdate.DescribeUnusableMembers([Served, Served]));
+        Assert.Equal("infra0: the member is a learner", ApiServerUpdate.DescribeUnusableMembers([Served, Served with { IsLearner = true }]));
+        Assert.Equal("the members belong to different clusters: a1, b2", ApiServerUpdate.DescribeUnusableMembers([Served, Served with { ClusterId = "b2" }]));
         Assert.Equal(
-            "infra0: connection refused", ApiServerUpdate.Unserved([Served, Served with { Healthy = false, ClusterId = null, Error = "connection refused" }]));
+            "infra0: connection refused", ApiServerUpdate.DescribeUnusableMembers([Served, Served with { Healthy = false, ClusterId = null, Error = "connection refused" }]));
     }
 }

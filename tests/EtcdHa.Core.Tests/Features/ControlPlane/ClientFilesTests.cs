@@ -38,7 +38,7 @@ public sealed class ClientFilesTests
             new[] { first.CaFile, first.CertFile, first.KeyFile }.Select(host.Stat));
         Assert.Equal(Client.Files.Select(f => Encoding.ASCII.GetString(f.Content.Span)), new[] { first.CaFile, first.CertFile, first.KeyFile }.Select(host.Read));
         Assert.Equal("0:0 755 directory", host.Stat(Pki + "/etcd"));
-        Assert.Equal((TestHost.HostName, Client.Member, Client.NotAfter, "/staging"), (first.HostName, first.CertificateOf, first.NotAfter, first.StagingPath));
+        Assert.Equal((TestHost.HostName, Client.Member, Client.NotAfter, "/staging"), (first.HostName, first.SourceMember, first.NotAfter, first.StagingPath));
         Assert.Empty(host.StagingDirectories);
     }
 
@@ -65,11 +65,11 @@ public sealed class ClientFilesTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => CopyAsync(host));
 
-        Assert.Equal("ClientAuthorityDiffers", error.ErrorId);
+        Assert.Equal("ClientCaMismatch", error.ErrorId);
         Assert.StartsWith($"{TestHost.HostName}: the CA in {Pki}/etcd/ca.crt differs", error.Message, StringComparison.Ordinal);
         Assert.Equal(before, host.Snapshot());
         Assert.Equal("/etc/other/etcd/ca.crt", (await CopyAsync(host, "/etc/other/")).CaFile);
-        Assert.Equal(EtcdChange.Updated, (await CopyAsync(host, replaceAuthority: true)).Status);
+        Assert.Equal(EtcdChange.Updated, (await CopyAsync(host, replaceCa: true)).Status);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class ClientFilesTests
         await CopyAsync(host);
 
         EtcdClientFiles renewed = await ClientFilesCopier.CopyAsync(
-            host.Session, Cluster, MakeClient(Authority, DateTimeOffset.UtcNow) with { WrittenAt = DateTimeOffset.UtcNow }, Pki, replaceAuthority: false,
+            host.Session, Cluster, MakeClient(Authority, DateTimeOffset.UtcNow) with { WrittenAt = DateTimeOffset.UtcNow }, Pki, replaceCa: false,
             new StepTools(OperationLog.Silent), TestContext.Current.CancellationToken);
 
         Assert.Equal(EtcdChange.Updated, renewed.Status);
@@ -99,21 +99,21 @@ public sealed class ClientFilesTests
         Assert.Contains($"'{directory}'", error.Message, StringComparison.Ordinal);
     }
 
-    private static StagedClient MakeClient(PemWithKey authority, DateTimeOffset? issued = null)
+    private static StagedClient MakeClient(PemWithKey ca, DateTimeOffset? issued = null)
     {
-        PemWithKey leaf = Make.Leaf(authority, Make.Profile(KubeadmCertificates.ApiServerClientName), issued);
+        PemWithKey leaf = Make.Leaf(ca, Make.Profile(KubeadmCertificates.ApiServerClientName), issued);
         return new StagedClient(
             "/staging",
             Cluster.Members[1],
             [
-                new StagedFile("etcd/ca.crt", Encoding.ASCII.GetBytes(authority.Pem)),
+                new StagedFile("etcd/ca.crt", Encoding.ASCII.GetBytes(ca.Pem)),
                 new StagedFile("apiserver-etcd-client.crt", Encoding.ASCII.GetBytes(leaf.Pem)),
                 new StagedFile("apiserver-etcd-client.key", leaf.KeyPem),
             ],
             Make.Now.AddYears(1));
     }
 
-    private static Task<EtcdClientFiles> CopyAsync(TestHost host, string directory = Pki, bool replaceAuthority = false) => ClientFilesCopier.CopyAsync(
-        host.Session, Cluster, Client, ClientSteps.CertificatesDirectory(directory), replaceAuthority, new StepTools(OperationLog.Silent),
+    private static Task<EtcdClientFiles> CopyAsync(TestHost host, string directory = Pki, bool replaceCa = false) => ClientFilesCopier.CopyAsync(
+        host.Session, Cluster, Client, ClientSteps.CertificatesDirectory(directory), replaceCa, new StepTools(OperationLog.Silent),
         TestContext.Current.CancellationToken);
 }

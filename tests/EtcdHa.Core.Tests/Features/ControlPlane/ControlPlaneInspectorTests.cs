@@ -18,12 +18,12 @@ public sealed class ControlPlaneInspectorTests
         host.Write(HostApiServer.Path, ApiServerManifestTests.OfKubeadm.Replace("https://10.0.0.7", "https://etcd-b", StringComparison.Ordinal));
 
         (HostApiServer server, IReadOnlyList<EtcdExternalEndpoint> rows) =
-            await ControlPlaneInspector.OfApiServerAsync(host.Session, Make.Topology(), TestContext.Current.CancellationToken);
+            await ControlPlaneInspector.InspectApiServerAsync(host.Session, Make.Topology(), TestContext.Current.CancellationToken);
 
         Assert.Equal(["https://10.0.0.6:2379", "https://etcd-b:2379"], server.Manifest!.Servers);
         Assert.Equal(
             [("infra0", EtcdExternalState.Ok), ("infra1", EtcdExternalState.Ok), ("infra2", EtcdExternalState.Missing)],
-            rows.Where(r => r.Source == EtcdExternalSource.Manifest).Select(r => (r.EndpointOf!.Name, r.State)));
+            rows.Where(r => r.Source == EtcdExternalSource.Manifest).Select(r => (r.EndpointMember!.Name, r.State)));
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class ControlPlaneInspectorTests
         await using TestHost host = await TestHost.CreateAsync();
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
-            () => ControlPlaneInspector.OfApiServerAsync(host.Session, Make.Topology(), TestContext.Current.CancellationToken));
+            () => ControlPlaneInspector.InspectApiServerAsync(host.Session, Make.Topology(), TestContext.Current.CancellationToken));
 
         Assert.Equal("ApiServerNotFound", error.ErrorId);
         Assert.Null(await host.Session.QueryAsync(KubeadmConfigMap.Query, TestContext.Current.CancellationToken));

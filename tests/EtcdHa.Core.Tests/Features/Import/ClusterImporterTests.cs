@@ -29,9 +29,9 @@ public sealed class ClusterImporterTests
 
         Assert.Equal(TopologyFile.Write(built with { IsTokenGenerated = false, ClusterId = "beef" }), TopologyFile.Write(found.Topology));
         Assert.Equal(before, built.Members.Select(m => cluster[m.Name].Snapshot()));
-        ImportedStaging.RequireFree(cluster.StagingPath);
+        ImportedStaging.RequireEmptyOrImported(cluster.StagingPath);
         ImportedStaging.Write(found.Topology, cluster.StagingPath, found.Certificates);
-        ImportedStaging.RequireFree(cluster.StagingPath);
+        ImportedStaging.RequireEmptyOrImported(cluster.StagingPath);
         Assert.DoesNotContain(Directory.EnumerateFiles(cluster.StagingPath, "*", SearchOption.AllDirectories), f => File.ReadAllText(f).Contains("PRIVATE KEY", StringComparison.Ordinal));
         cluster.Topology = found.Topology;
         Assert.Equal([], (await cluster.PlanAsync()).Steps.Where(s => s.Change != EtcdChange.Unchanged).Select(s => $"{s}"));
@@ -69,7 +69,7 @@ public sealed class ClusterImporterTests
 
         File.Delete(cluster.Host["/etc/kubernetes/pki/etcd/ca.key"]);
         var missing = await Assert.ThrowsAsync<EtcdCertificateException>(() => ImportAsync(cluster, includeAuthorityKey: true));
-        Assert.Equal("HostAuthorityKeyMissing", missing.ErrorId);
+        Assert.Equal("HostCaKeyNotFound", missing.ErrorId);
 
         // No etcd reads it: who keeps it elsewhere has nothing to do.
         Directory.Delete(cluster.StagingPath, recursive: true);
@@ -96,18 +96,18 @@ public sealed class ClusterImporterTests
         Assert.NotNull(await ImportAsync(cluster));
 
         EtcdClusterMember added = new("8e9e05c52164694d", "", ["https://10.0.0.7:2380"], [], IsLearner: false);
-        Assert.Contains("8e9e05c52164694d (https://10.0.0.7:2380)", (await RefusedAsync("EtcdMemberUnfinished", added)).Message, StringComparison.Ordinal);
-        await RefusedAsync("EtcdMemberUnfinished", added with { Name = "infra1", IsLearner = true });
+        Assert.Contains("8e9e05c52164694d (https://10.0.0.7:2380)", (await RefusedAsync("MemberJoinIncomplete", added)).Message, StringComparison.Ordinal);
+        await RefusedAsync("MemberJoinIncomplete", added with { Name = "infra1", IsLearner = true });
 
         cluster.StartEtcd("infra0", "--listen-client-urls=http://10.0.0.6:2379");
-        await RefusedAsync("EtcdWithoutTls");
+        await RefusedAsync("EtcdTlsDisabled");
         cluster.StartEtcd("infra0", Flags(cluster, "infra0"));
         TestHost.Run("rm", "-r", cluster.Host["/etc/kubernetes/pki"]);
-        await RefusedAsync("HostClientMissing");
+        await RefusedAsync("HostClientCertificateNotFound");
         File.Delete(cluster.Host[MemberSteps.ManifestPath]);
         Assert.Contains("infra0 (process ", (await RefusedAsync("EtcdNotStaticPod")).Message, StringComparison.Ordinal);
         cluster.StopEtcd("infra0");
-        await RefusedAsync("EtcdNotFound");
+        await RefusedAsync("EtcdNotRunning");
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class ClusterImporterTests
         Assert.Null(await ImportAsync(cluster));
 
         (EtcdMember member, Exception error) = Assert.Single(cluster.Failures);
-        Assert.Equal(("infra0", "EtcdOfOther"), (member.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
+        Assert.Equal(("infra0", "MemberNameMismatch"), (member.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
     }
 
     [Fact]

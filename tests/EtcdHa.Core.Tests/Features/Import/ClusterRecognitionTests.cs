@@ -31,8 +31,8 @@ public sealed class ClusterRecognitionTests
         Assert.Equal(expected, ClusterRecognition.Identify(stale, Authority("ours"), answers));
     }
 
-    private static SurveyedHost Host(EtcdMember via, string[] facts) => facts is [var name, var id, var authority]
-        ? new(via, Files($"--name={name}"), new Dictionary<string, string> { [KubeadmCertificates.CaName] = Authority(authority) }) { ClusterId = id }
+    private static SurveyedHost Host(EtcdMember via, string[] facts) => facts is [var name, var id, var ca]
+        ? new(via, Files($"--name={name}"), new Dictionary<string, string> { [KubeadmCertificates.CaName] = Authority(ca) }) { ClusterId = id }
         : new(via, Files(), new Dictionary<string, string>());
 
     private static ObservedHost Files(params string[] flags) => new("host", "", EtcdCommandLine.Read(flags, [], []), null, null);

@@ -13,15 +13,15 @@ public sealed class ImportedStagingTests : IDisposable
     public void A_folder_is_free_while_it_is_empty_or_holds_what_was_imported_before()
     {
         string staging = _folder["staging"];
-        ImportedStaging.RequireFree(staging);
+        ImportedStaging.RequireEmptyOrImported(staging);
 
         StagedTopology.Write(Samples.Page("v1.36.3"), staging);
-        ImportedStaging.RequireFree(staging);
+        ImportedStaging.RequireEmptyOrImported(staging);
 
         string key = Path.Combine(staging, "infra0/pki/etcd/server.key");
         Directory.CreateDirectory(Path.GetDirectoryName(key)!);
         File.WriteAllText(key, "");
-        Assert.Equal("StagingFolderUsed", Assert.Throws<EtcdStagingException>(() => ImportedStaging.RequireFree(staging)).ErrorId);
+        Assert.Equal("StagingFolderNotEmpty", Assert.Throws<EtcdStagingException>(() => ImportedStaging.RequireEmptyOrImported(staging)).ErrorId);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -31,7 +31,7 @@ public sealed class RefreshedStagingTests : IDisposable
 
         new RefreshedStaging(own, Topology, onHosts, Assert.Fail).Write(Make.Now);
 
-        Assert.Equal(onHosts.OfMembers[renewed.Name], CertificatesOf(own, Topology).OfMembers[renewed.Name]);
+        Assert.Equal(onHosts.MemberCertificates[renewed.Name], CertificatesOf(own, Topology).MemberCertificates[renewed.Name]);
         Assert.All(KubeadmCertificates.LeafNames, name => Assert.Equal(
             (false, true), (File.Exists(own.KeyPath(renewed, name)), File.Exists(own.KeyPath(unchanged, name)))));
     }

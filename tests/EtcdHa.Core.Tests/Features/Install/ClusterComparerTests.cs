@@ -121,7 +121,7 @@ public sealed class ClusterComparerTests
 
         IReadOnlyList<EtcdDifference> rows = await RowsAsync(cluster);
 
-        EtcdDifference[] foreign = [.. rows.Where(r => r.Kind == EtcdDifferenceKind.ForeignFile)];
+        EtcdDifference[] foreign = [.. rows.Where(r => r.Kind == EtcdDifferenceKind.UnexpectedFile)];
         Assert.Equal(
             [("/etc/kubernetes/manifests/etcd.yaml.bak", EtcdCheckSeverity.Warning), ("/etc/kubernetes/pki/etcd/ca.key", EtcdCheckSeverity.Error), ("/etc/kubernetes/pki/etcd/notes.txt", EtcdCheckSeverity.Warning)],
             foreign.Select(r => (r.Target, r.Severity)).Order());

@@ -58,7 +58,7 @@ public sealed class ClusterInstallerTests
 
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => InstallAsync(cluster, health));
 
-        Assert.Equal("EtcdDataDiffers", error.ErrorId);
+        Assert.Equal("DataInconsistent", error.ErrorId);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class ClusterInstallerTests
 
         EtcdRun run = await InstallAsync(cluster, new FakeHealth { IsHealthy = (_, _) => false });
 
-        Assert.Equal((EtcdRunOutcome.Partial, "ClusterNotHealthy"), (run.Outcome, Assert.Single(_errors).ErrorId));
+        Assert.Equal((EtcdRunOutcome.Partial, "ClusterUnhealthy"), (run.Outcome, Assert.Single(_errors).ErrorId));
         Assert.All([run.Reason, _errors[0].Message], text => Assert.Contains("invalid database", text, StringComparison.Ordinal));
     }
 

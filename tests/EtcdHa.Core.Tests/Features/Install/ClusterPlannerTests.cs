@@ -106,7 +106,7 @@ public sealed class ClusterPlannerTests
 
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => cluster.TryPlanAsync());
 
-        Assert.Equal("CertificateSetWrong", error.ErrorId);
+        Assert.Equal("CertificateSetInvalid", error.ErrorId);
         Assert.Contains("New-EtcdCertificateSet -Reissue", error.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal(before, cluster.Host.Traffic.Count);
     }
@@ -120,7 +120,7 @@ public sealed class ClusterPlannerTests
 
         Assert.Null(await cluster.TryPlanAsync());
 
-        Assert.Equal("HostAuthorityDiffers", Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]).ErrorId);
+        Assert.Equal("HostCaMismatch", Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]).ErrorId);
     }
 
     // The wrong folder, or a lost one: certificates of a new CA would end the cluster that runs.
@@ -134,7 +134,7 @@ public sealed class ClusterPlannerTests
         Assert.Null(await cluster.TryPlanAsync());
 
         EtcdHostException error = Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]);
-        Assert.Equal("HostAuthorityUnknown", error.ErrorId);
+        Assert.Equal("HostCaNotStaged", error.ErrorId);
         Assert.Contains(cluster.StagingPath, error.Message, StringComparison.Ordinal);
     }
 
@@ -164,12 +164,12 @@ public sealed class ClusterPlannerTests
         await folder.Certificates(topology, cluster.Member, now).EnsureAsync(CertificateReplacement.None, token);
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(cluster.StagingPath, cluster.Member, includeCaKey: true);
         HostSession session = cluster.Host.Session;
-        var site = new MemberTarget(topology, cluster.Member, session.HostName, cluster.StagingPath);
+        var target = new MemberTarget(topology, cluster.Member, session.HostName, cluster.StagingPath);
         var tools = new StepTools(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(2), Now = now };
-        await KubeletInstaller.InstallAsync(session, site, new KubeletOptions(), tools, token);
-        await MemberFilesCopier.CopyAsync(session, site, MemberSteps.MemberFiles(topology, pki, config), false, tools, token);
+        await KubeletInstaller.InstallAsync(session, target, new KubeletOptions(), tools, token);
+        await MemberFilesCopier.CopyAsync(session, target, MemberSteps.MemberFiles(topology, pki, config), false, tools, token);
         ExpectedFiles expected = StagedMember.Expect(cluster.StagingPath, cluster.Member, false);
-        await StaticPodInstaller.InstallAsync(session, site, expected, EtcdManifestGenerator.Native, tools, token);
+        await StaticPodInstaller.InstallAsync(session, target, expected, EtcdManifestGenerator.Native, tools, token);
         Assert.Equal(EtcdManifest.Write(topology, cluster.Member), cluster.Host.Read(MemberSteps.ManifestPath));
         Assert.Equal(9, KubeadmCertificates.FilesOf(true).Count(n => n != KubeadmCertificates.CaCertificateFile));
     }

@@ -36,7 +36,7 @@ public sealed class InstallProcedureClusterTests
         // Its old manifest is put back, so that it was restarted twice.
         Assert.Equal(["infra1", "infra1"], _placed);
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
-        Assert.Equal("EtcdNotBack", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
+        Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
         Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
         Assert.All(run.Steps.Where(r => r.Step.Member?.Name is "infra0" or "infra2" && r.Step.HostName is not null), r => Assert.Equal(EtcdPlanStepOutcome.Skipped, r.Outcome));
         Assert.Contains(run.Steps, r => r.Error.StartsWith("skipped after a failure: infra1", StringComparison.Ordinal) || r.Error.Contains("infra1: down", StringComparison.Ordinal));
@@ -52,7 +52,7 @@ public sealed class InstallProcedureClusterTests
 
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
         (EtcdMember member, Exception error) = Assert.Single(cluster.Failures);
-        Assert.Equal(("infra1", "EtcdNotBack"), (member.Name, Assert.IsType<EtcdTimeoutException>(error).ErrorId));
+        Assert.Equal(("infra1", "MemberRestartTimeout"), (member.Name, Assert.IsType<EtcdTimeoutException>(error).ErrorId));
         Assert.Equal(before, cluster.Topology.Members.Select(m => cluster[m.Name].Read(MemberSteps.ManifestPath)));
     }
 
@@ -66,7 +66,7 @@ public sealed class InstallProcedureClusterTests
 
         Assert.Equal(["infra2"], _placed);
         Assert.Equal(EtcdRunOutcome.Failed, run.Outcome);
-        Assert.Equal("EtcdNotBack", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
+        Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
     }
 
     // Such as after a quota of a few bytes: all endpoints answer, and no write is taken.
@@ -80,7 +80,7 @@ public sealed class InstallProcedureClusterTests
 
         Assert.Equal(["infra1", "infra1"], _placed);
         EtcdTimeoutException error = Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value);
-        Assert.Equal("EtcdOldManifestBack", error.ErrorId);
+        Assert.Equal("ManifestRolledBack", error.ErrorId);
         Assert.Contains("NOSPACE", error.Message, StringComparison.Ordinal);
     }
 
@@ -100,7 +100,7 @@ public sealed class InstallProcedureClusterTests
         });
 
         Assert.Equal(["infra1"], _placed);
-        Assert.Equal("EtcdNotBack", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
+        Assert.Equal("MemberRestartTimeout", Assert.IsType<EtcdTimeoutException>(Assert.Single(cluster.Failures).Value).ErrorId);
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class InstallProcedureClusterTests
 
         EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" }));
 
-        Assert.Equal("EtcdPlanDrifted", error.ErrorId);
+        Assert.Equal("PlanOutdated", error.ErrorId);
         Assert.Contains("loss of quorum: etcd on infra0 restarts; 1 of 3 stay healthy, quorum 2: QUORUM IS LOST", error.Message, StringComparison.Ordinal);
         Assert.Empty(_placed);
     }

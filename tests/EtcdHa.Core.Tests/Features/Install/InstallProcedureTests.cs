@@ -32,7 +32,7 @@ public sealed class InstallProcedureTests
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdEndpointHealth row = new() { Endpoint = "", Member = cluster.Member, Healthy = false, Took = default, Error = "refused" };
 
-        string why = await new HealthReasons(cluster.Hosts).OfAsync(cluster.Topology, [row], default);
+        string why = await new UnhealthyReasons(cluster.Hosts).OfAsync(cluster.Topology, [row], default);
 
         Assert.StartsWith("infra0: refused (the kubelet is not running;", why, StringComparison.Ordinal);
     }
@@ -96,7 +96,7 @@ public sealed class InstallProcedureTests
 
         EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan));
 
-        Assert.Equal("EtcdPlanDrifted", error.ErrorId);
+        Assert.Equal("PlanOutdated", error.ErrorId);
         Assert.Contains($"infra0 (ubuntu@10.0.0.6): {path} {expected}", error.Message, StringComparison.Ordinal);
         Assert.Equal(before, cluster.Host.Snapshot());
         Assert.False(Directory.Exists(cluster.StagingPath));
@@ -121,11 +121,11 @@ public sealed class InstallProcedureTests
             (plan with { Topology = plan.Topology with { Kubelet = new() { ConfigPath = "/etc/kubernetes/other.yaml" } } }, 0),
             (Steps(s => s with { HostName = s.HostName is null ? null : other.HostName }) with { Hosts = [other] }, 1),
         ];
-        foreach ((EtcdPlan edited, int looks) in edits)
+        foreach ((EtcdPlan edited, int allFacts) in edits)
         {
             int traffic = cluster.Host.Traffic.Count;
-            Assert.Equal("EtcdPlanDrifted", (await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(edited))).ErrorId);
-            Assert.Equal(looks > 0, cluster.Host.Traffic.Count > traffic);
+            Assert.Equal("PlanOutdated", (await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(edited))).ErrorId);
+            Assert.Equal(allFacts > 0, cluster.Host.Traffic.Count > traffic);
         }
 
         Assert.Equal(before, cluster.Host.Snapshot());

@@ -241,10 +241,10 @@ public sealed class MemberFilesTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => CopyAsync(host));
 
-        Assert.Equal("HostAuthorityDiffers", error.ErrorId);
+        Assert.Equal("HostCaMismatch", error.ErrorId);
         Assert.StartsWith($"{TestHost.HostName}: the CA in {Pki}etcd/ca.crt differs", error.Message, StringComparison.Ordinal);
         Assert.Equal(before, host.Snapshot());
-        Assert.Equal(EtcdChange.Updated, (await CopyAsync(host, replaceAuthority: true)).Status);
+        Assert.Equal(EtcdChange.Updated, (await CopyAsync(host, replaceCa: true)).Status);
         Assert.All(await CheckAsync(host), r => Assert.Empty(r.Findings));
     }
 
@@ -257,7 +257,7 @@ public sealed class MemberFilesTests
             ? (object)MemberFilesInspection.Read(new("host", answer), ["etcd/ca.crt"])
             : StatScript.Read(new("host", answer), ["/x"], []));
 
-        Assert.Equal("HostAnswerUnreadable", error.ErrorId);
+        Assert.Equal("HostResponseInvalid", error.ErrorId);
         Assert.Equal("host: the response from the host could not be parsed: " + answer.Replace("\n", "; ", StringComparison.Ordinal), error.Message);
     }
 
@@ -322,8 +322,8 @@ public sealed class MemberFilesTests
             f => f.RelativePath,
             f => new StagedKey(Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(f.Content.Span)).ToLowerInvariant(), CertificateKey.FromPem(f.Content.Span))));
 
-    private static Task<EtcdMemberFiles> CopyAsync(TestHost host, bool replaceAuthority = false) => MemberFilesCopier.CopyAsync(
-        host.Session, TestHost.Site(Cluster), MemberSteps.MemberFiles(Cluster, Staged, Config), replaceAuthority, new StepTools(OperationLog.Silent),
+    private static Task<EtcdMemberFiles> CopyAsync(TestHost host, bool replaceCa = false) => MemberFilesCopier.CopyAsync(
+        host.Session, TestHost.Site(Cluster), MemberSteps.MemberFiles(Cluster, Staged, Config), replaceCa, new StepTools(OperationLog.Silent),
         TestContext.Current.CancellationToken);
 
     private static async Task<IReadOnlyList<EtcdFileCheck>> CheckAsync(TestHost host, ExpectedFiles? expected = null, DateTimeOffset? now = null)

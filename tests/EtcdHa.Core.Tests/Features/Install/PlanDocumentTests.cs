@@ -62,7 +62,7 @@ public sealed class PlanDocumentTests
 
         EtcdPlanException error = Assert.Throws<EtcdPlanException>(() => PlanDocument.Read(json.Replace(text, other, StringComparison.Ordinal), "plan.json"));
 
-        Assert.Equal("EtcdPlanFileInvalid", error.ErrorId);
+        Assert.Equal("PlanFileInvalid", error.ErrorId);
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
     }
 }

@@ -31,9 +31,9 @@ public sealed class PlanDriftTests
     [Fact]
     public void A_plan_that_shows_what_is_fits_also_while_others_come_and_go()
     {
-        PlanDrift.Refuse(Now, Now);
-        PlanDrift.Refuse(With(s => s with { QuorumEffect = "etcd on infra0 restarts; 3 of 5 stay healthy, quorum 3" }), Now);
-        PlanDrift.Refuse(Now, Now with { Steps = [] });
+        PlanDrift.ThrowIfDrifted(Now, Now);
+        PlanDrift.ThrowIfDrifted(With(s => s with { QuorumEffect = "etcd on infra0 restarts; 3 of 5 stay healthy, quorum 3" }), Now);
+        PlanDrift.ThrowIfDrifted(Now, Now with { Steps = [] });
     }
 
     // Each is what somebody reads before the plan is run.
@@ -55,7 +55,7 @@ public sealed class PlanDriftTests
             Now with { Hosts = [Now.Hosts[0] with { HostName = "ubuntu@10.0.0.9" }] },
             Now with { Hosts = [Now.Hosts[0] with { KubeletVersion = "v1.36.3" }] },
         ];
-        Assert.All(edited, plan => Assert.Throws<EtcdPlanException>(() => PlanDrift.Refuse(plan, Now)));
+        Assert.All(edited, plan => Assert.Throws<EtcdPlanException>(() => PlanDrift.ThrowIfDrifted(plan, Now)));
     }
 
     // Steps that fit another topology can be written into a file, too: then it is seen.

@@ -85,7 +85,7 @@ public sealed class StaticPodInstallerTests
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(MemberSteps.StoppedManifestPath, "manifest", "600");
 
-        Assert.Equal("EtcdMemberStopped", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
+        Assert.Equal("MemberStopped", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
         Assert.False(File.Exists(host[MemberSteps.ManifestPath]));
     }
 
@@ -108,7 +108,7 @@ public sealed class StaticPodInstallerTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, expected));
 
-        Assert.Equal("MemberFilesWrong", error.ErrorId);
+        Assert.Equal("MemberFilesInvalid", error.ErrorId);
         Assert.Contains($"files are missing or invalid: missing: {host.HomeOfUser}/kubeadmcfg.yaml, /etc/kubernetes/pki, ", error.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(host["/etc/kubernetes"]));
     }
@@ -134,7 +134,7 @@ public sealed class StaticPodInstallerTests
     }
 
     [Theory]
-    [InlineData(null, true, "KubeadmMissing", "kubeadm was not found.")]
+    [InlineData(null, true, "KubeadmNotFound", "kubeadm was not found.")]
     [InlineData("exit 0", false, "KubeadmConfigMissing", "~/kubeadmcfg.yaml does not exist.")]
     [InlineData("[ $1 = version ] && { echo v1.28.1; exit; }; echo W: old >&2; echo 'no kind \"ClusterConfiguration\" is registered' >&2; exit 3", true, "KubeadmFailed", "kubeadm v1.28.1 could not generate the manifest for Kubernetes v1.36.3: W: old; no kind \"ClusterConfiguration\" is registered")]
     public async Task What_keeps_kubeadm_from_it_is_told_with_its_own_last_lines(string? kubeadm, bool hasConfig, string errorId, string message)

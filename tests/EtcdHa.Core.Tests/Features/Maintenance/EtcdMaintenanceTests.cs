@@ -38,7 +38,7 @@ public sealed class EtcdMaintenanceTests
 
             var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
             EtcdClusterException still = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, Token));
-            Assert.Equal("EtcdStillFull", still.ErrorId);
+            Assert.Equal("DatabaseQuotaExceeded", still.ErrorId);
             Assert.NotEmpty(await ListAsync(health, quorumGuard));
 
             EtcdOperation cleared = await cluster.RunAsync(context => new ClearAlarmsProcedure(context, keepRevisions: 2));
@@ -75,7 +75,7 @@ public sealed class EtcdMaintenanceTests
                 still = (await cluster.RunAsync(context => new ClearAlarmsProcedure(context, keepRevisions: 2))).Errors.SingleOrDefault();
             }
 
-            Assert.Equal("EtcdStillFull", still.ErrorId);
+            Assert.Equal("DatabaseQuotaExceeded", still.ErrorId);
             Assert.Matches(@"most keys: /registry/events \([0-9]{2}\), /registry/pods \(1\)", still.Message);
             Assert.NotEmpty(await ListAsync(health, quorumGuard));
         });
@@ -89,7 +89,7 @@ public sealed class EtcdMaintenanceTests
         await cluster.CareAsync(async (hosts, health, quorumGuard, events) =>
         {
             await health.CallAsync(topology, topology.Members[0], Put("a", 100), Token);
-            Assert.Equal([EtcdDataState.Same, EtcdDataState.Same, EtcdDataState.Same], await CompareAsync(health, quorumGuard));
+            Assert.Equal([EtcdDataState.Consistent, EtcdDataState.Consistent, EtcdDataState.Consistent], await CompareAsync(health, quorumGuard));
 
             await cluster.CorruptAsync(1, new string('a', 100), new string('b', 100));
             IReadOnlyList<EtcdAlarm> raised;
@@ -101,11 +101,11 @@ public sealed class EtcdMaintenanceTests
             while (raised.Count == 0);
             Assert.All(raised, alarm => Assert.Equal(EtcdAlarmKind.Corrupt, alarm.Alarm));
             await cluster.WaitAsync(rows => rows.All(r => r.HasQuorum == true));
-            Assert.Equal([EtcdDataState.Same, EtcdDataState.Differs, EtcdDataState.Same], await CompareAsync(health, quorumGuard));
+            Assert.Equal([EtcdDataState.Consistent, EtcdDataState.Inconsistent, EtcdDataState.Consistent], await CompareAsync(health, quorumGuard));
 
             var alarms = new ClusterAlarms(new(topology, cluster.StagingPath, hosts, health) { Events = events }, quorumGuard);
             EtcdClusterException refused = await Assert.ThrowsAsync<EtcdClusterException>(() => alarms.ClearAsync(raised, Token));
-            Assert.Equal("EtcdDataDiffers", refused.ErrorId);
+            Assert.Equal("DataInconsistent", refused.ErrorId);
             Assert.Contains("Repair-EtcdMember -Member infra1", refused.Message, StringComparison.Ordinal);
             Assert.NotEmpty(await ListAsync(health, quorumGuard));
 
@@ -126,7 +126,7 @@ public sealed class EtcdMaintenanceTests
     private static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(EtcdClusterClient health, QuorumGuard quorumGuard)
         => await ClusterAlarms.ListAsync(health, await quorumGuard.ObserveAsync([], Token), Token);
 
-    internal static EtcdCall<bool> Put(string key, int size) => new(EtcdError.EtcdNotWritable, "put", HangGuard.Limit, async (connection, limit) =>
+    internal static EtcdCall<bool> Put(string key, int size) => new(EtcdError.ClusterNotWritable, "put", HangGuard.Limit, async (connection, limit) =>
     {
         await connection.Kv.PutAsync(
             new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(new string('a', size)) }, cancellationToken: limit);

@@ -70,7 +70,7 @@ public sealed class ClusterMembershipTests
         await membership.RequireMovableAsync(EtcdIds.Hex(WalBytes.Ids.MemberId), TestContext.Current.CancellationToken);
 
         (EtcdMember peer, Exception error) = Assert.Single(cluster.Failures);
-        Assert.Equal(("infra2", "HostNotFit"), (peer.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
+        Assert.Equal(("infra2", "PreflightFailed"), (peer.Name, Assert.IsType<EtcdHostException>(error).ErrorId));
     }
 
     [Fact]

@@ -21,12 +21,12 @@ public sealed class DiskCheckTests
     [Fact]
     public void Fault04_The_quota_decides_and_what_the_member_holds_already_is_not_missing()
     {
-        string told = "space|2000000|4096|500000|600000|/var/lib/etcd"; // 7.6 GiB
-        Assert.StartsWith("Passed", Line(Space(told)), StringComparison.Ordinal);
+        string reported = "space|2000000|4096|500000|600000|/var/lib/etcd"; // 7.6 GiB
+        Assert.StartsWith("Passed", Line(Space(reported)), StringComparison.Ordinal);
         EtcdNameValue[] quota = [new("quota-backend-bytes", "8589934592")];
-        Assert.Contains("24 GiB is recommended", Line(Space(told, t => t with { ExtraArgs = quota })), StringComparison.Ordinal);
-        Assert.StartsWith("Passed", Line(Space($"{told}\nmember-kib|{20L * 1024 * 1024}", t => t with { ExtraArgs = quota })), StringComparison.Ordinal);
-        Assert.StartsWith("Passed", Line(Space(told, t => t with { ExtraArgs = [new("quota-backend-bytes", "0")] })), StringComparison.Ordinal);
+        Assert.Contains("24 GiB is recommended", Line(Space(reported, t => t with { ExtraArgs = quota })), StringComparison.Ordinal);
+        Assert.StartsWith("Passed", Line(Space($"{reported}\nmember-kib|{20L * 1024 * 1024}", t => t with { ExtraArgs = quota })), StringComparison.Ordinal);
+        Assert.StartsWith("Passed", Line(Space(reported, t => t with { ExtraArgs = [new("quota-backend-bytes", "0")] })), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class DiskVerdictTests : PreflightTest
             """);
         EtcdTopology topology = NewCluster();
 
-        IReadOnlyList<EtcdHostCheck> rows = await RunAsync(topology, new(IsVerdictEnough: true), null, Host(topology, 0, host));
+        IReadOnlyList<EtcdHostCheck> rows = await RunAsync(topology, new(SkipsExactMeasurements: true), null, Host(topology, 0, host));
 
         Assert.Equal(expected, Of(rows, EtcdHostCheckKind.DiskLatency).Single().Severity);
     }

@@ -148,9 +148,9 @@ public sealed class HostCheckTests
     [InlineData("containerd-config|SystemdCgroup = false\nkubelet-driver|systemd", null, "Error: the kubelet is configured for systemd, but Containerd uses cgroupfs")]
     [InlineData("kubelet-driver|cgroupfs\nkubelet-driver|systemd", null, "Error: the kubelet is configured for systemd, but Containerd uses cgroupfs")]
     [InlineData("containerd-config|SystemdCgroup = true", "cgroupfs", "Error: the requested cgroup driver is cgroupfs, but Containerd (unix:///run/containerd/containerd.sock) uses systemd. Nothing was changed.")]
-    public void Fault26_Cgroup_driver(string lines, string? asked, string expected)
+    public void Fault26_Cgroup_driver(string lines, string? requested, string expected)
     {
-        CheckResult[] results = [.. new RuntimeCheck().Evaluate(Subject(change: t => t with { Kubelet = new() { CgroupDriver = asked } }), Facts(Containerd + lines))];
+        CheckResult[] results = [.. new RuntimeCheck().Evaluate(Subject(change: t => t with { Kubelet = new() { CgroupDriver = requested } }), Facts(Containerd + lines))];
         CheckResult driver = results.Single(r => r.Check == EtcdHostCheckKind.CgroupDriver);
         Assert.Equal(expected, Line(driver));
         Assert.Equal(driver.Severity == EtcdCheckSeverity.Error ? "CgroupDriverMismatch" : null, driver.ErrorId);
@@ -160,8 +160,8 @@ public sealed class HostCheckTests
     [Fact]
     public void A_kubelet_that_is_told_its_driver_by_the_runtime_may_be_configured_for_another()
     {
-        string told = Containerd.Replace("1.7.24", "2.1.3", StringComparison.Ordinal).Replace("v1.33.13", "v1.34.1", StringComparison.Ordinal) + "kubelet-driver|cgroupfs\ncontainerd-config|SystemdCgroup = true";
-        Assert.All(new RuntimeCheck().Evaluate(Subject(), Facts(told)), r => Assert.Equal(EtcdCheckSeverity.Passed, r.Severity));
+        string reported = Containerd.Replace("1.7.24", "2.1.3", StringComparison.Ordinal).Replace("v1.33.13", "v1.34.1", StringComparison.Ordinal) + "kubelet-driver|cgroupfs\ncontainerd-config|SystemdCgroup = true";
+        Assert.All(new RuntimeCheck().Evaluate(Subject(), Facts(reported)), r => Assert.Equal(EtcdCheckSeverity.Passed, r.Severity));
     }
 
     [Theory]

@@ -34,7 +34,7 @@ public sealed class HostPreflightTests : PreflightTest
         Assert.Equal(rows.Select(r => r.Severity).OrderDescending(), rows.Select(r => r.Severity));
         Assert.InRange((TimeSpan)Of(rows, EtcdHostCheckKind.DiskLatency).Single().Value!, TimeSpan.FromTicks(1), TimeSpan.FromSeconds(20));
         Assert.StartsWith(File.ReadAllText("/proc/sys/fs/inotify/max_user_instances").Trim() + " instances", Of(rows, EtcdHostCheckKind.Inotify).Single().Finding, StringComparison.Ordinal);
-        Assert.Equal("KubeletProgramMissing", Of(rows, EtcdHostCheckKind.Kubelet).Single().ErrorId);
+        Assert.Equal("KubeletBinaryNotFound", Of(rows, EtcdHostCheckKind.Kubelet).Single().ErrorId);
     }
 
     [Theory]

@@ -111,7 +111,7 @@ public sealed class NetworkCheckTests
         CheckResult?[] results = [Image("a"), Image("b"), null, Image(null), Image("a")];
         Assert.Equal(
             ["Passed: x", "Warning: x, but its digest is b; other hosts have a", null, "Passed: x", "Passed: x"],
-            ImageCheck.Compared(results).Select(r => r is null ? null : Line(r)));
+            ImageCheck.WarnOnDigestMismatch(results).Select(r => r is null ? null : Line(r)));
 
         static CheckResult Image(string? id) => CheckResult.Pass(EtcdHostCheckKind.Image, "x", id);
     }
@@ -165,7 +165,7 @@ public sealed class NetworkCheckTests
     public void Fault25_Without_a_program_or_a_runtime_there_is_nobody_to_ask()
     {
         HostAnswer noTool = Facts("kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock");
-        Assert.Equal(("", "ImageToolMissing"), (ImageCheck.Script(Subject(), noTool), ImageCheck.Evaluate(Subject(), noTool, Answer("")).ErrorId));
+        Assert.Equal(("", "ImageToolNotFound"), (ImageCheck.Script(Subject(), noTool), ImageCheck.Evaluate(Subject(), noTool, Answer("")).ErrorId));
         HostAnswer ambiguous = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock\nsocket|crio|/run/crio/crio.sock");
         Assert.Equal("Information: not checked, because the container runtime could not be determined", Line(ImageCheck.Evaluate(Subject(), ambiguous, Answer(""))));
     }

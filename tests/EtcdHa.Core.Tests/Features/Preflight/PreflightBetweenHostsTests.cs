@@ -58,7 +58,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
     [Fact]
     public async Task Fault01_Hosts_that_cannot_be_reached_or_give_no_root_are_rows_and_the_others_have_all_of_theirs()
     {
-        await using TestHost fit = await TestHost.CreateAsync();
+        await using TestHost passed = await TestHost.CreateAsync();
         await using TestHost closed = await TestHost.CreateAsync();
         closed.Install("sudo", "echo 'sudo: a password is required' >&2; exit 1");
         EtcdTopology cluster = NewCluster();
@@ -66,7 +66,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         var down = new PreflightHost(
             cluster.Members[2], "ubuntu@192.0.2.8", NoStaging, null, new EtcdSshException(EtcdError.SshHostUnreachable, "192.0.2.8:22", "No route to host") { Subject = "ubuntu@192.0.2.8" });
 
-        IReadOnlyList<EtcdHostCheck> rows = await RunAsync(cluster, null, null, Host(cluster, 0, fit), Host(cluster, 1, closed), down);
+        IReadOnlyList<EtcdHostCheck> rows = await RunAsync(cluster, null, null, Host(cluster, 0, passed), Host(cluster, 1, closed), down);
 
         EtcdHostCheck[] errors = [.. rows.Where(r => r.Member.Name != "infra0")];
         Assert.Equal(

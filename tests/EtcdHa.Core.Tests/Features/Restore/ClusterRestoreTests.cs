@@ -44,7 +44,7 @@ public sealed class ClusterRestoreTests
             await cluster.RequireHealthyAsync();
             EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => restore.StopSurvivorAsync(shown, Token));
 
-            Assert.Equal("EtcdStillServes", error.ErrorId);
+            Assert.Equal("ClusterHasQuorum", error.ErrorId);
             Assert.True(cluster.IsSameProcess(0));
         });
     }
@@ -57,12 +57,12 @@ public sealed class ClusterRestoreTests
         foreach (long? snapshot in new long?[] { 500, 500, null, 400 })
         {
             long revision = snapshot ?? seen;
-            long first = revision + RestoreRevisions.After(revision, now).RaiseOf(revision);
+            long first = revision + RestoreRevisions.After(revision, now).BumpFor(revision);
             Assert.True(first > seen, $"{first} after {seen}");
             (now, seen) = (now.AddSeconds(60), first + (60 * 50_000));
         }
 
-        Assert.Equal(seen + 1_000_000_000, 400 + RestoreRevisions.After(seen, DateTimeOffset.UnixEpoch).RaiseOf(400));
+        Assert.Equal(seen + 1_000_000_000, 400 + RestoreRevisions.After(seen, DateTimeOffset.UnixEpoch).BumpFor(400));
     }
 
     [Fact]
@@ -73,20 +73,20 @@ public sealed class ClusterRestoreTests
         [
             .. topology.Members.Reverse().Select(m => new EtcdQuorumMember
             {
-                Name = m.Name, Id = EtcdIds.Hex(EtcdIds.MemberId(topology, m)), PeerUrls = [m.PeerUrl(topology)], Service = default,
+                Name = m.Name, Id = EtcdIds.Hex(EtcdIds.MemberId(topology, m)), PeerUrls = [m.PeerUrl(topology)], ServingState = default,
             }),
         ];
-        EtcdQuorum planned = new() { Topology = topology, Members = all, IsListKnown = true };
+        EtcdQuorum planned = new() { Topology = topology, Members = all, IsMemberListKnown = true };
         EtcdQuorumMember old = all[0] with { Id = "1" };
         EtcdQuorumMember[][] others = [all[1..], [old, .. all], [old, .. all[1..]], [all[0] with { IsLearner = true }, .. all[1..]]];
 
         ClusterRestore.RequirePlanned(planned);
         Assert.All(
-            others.Select(list => planned with { Members = list }).Append(planned with { IsListKnown = false }),
-            found => Assert.Equal("RestoredMembersDiffer", ErrorOf(() => ClusterRestore.RequirePlanned(found))));
+            others.Select(list => planned with { Members = list }).Append(planned with { IsMemberListKnown = false }),
+            found => Assert.Equal("RestoreMemberListMismatch", ErrorOf(() => ClusterRestore.RequirePlanned(found))));
     }
 
-    [Theory, InlineData(0, null), InlineData(32, null), InlineData(8192, "SnapshotNotFit")]
+    [Theory, InlineData(0, null), InlineData(32, null), InlineData(8192, "SnapshotRejected")]
     public void A_foreign_or_unsealed_file_is_taken_only_where_that_is_allowed_and_a_damaged_one_never(int cut, string? whenAllowed)
     {
         using var files = new TemporaryFolder();
@@ -97,8 +97,8 @@ public sealed class ClusterRestoreTests
         string? Error(bool isForeign, bool skipsHash) => ErrorOf(
             () => RestoreSource.Of(file, topology, new("prod") { MayBeForeign = isForeign, SkipsHashCheck = skipsHash }, Token));
 
-        Assert.Equal("SnapshotNotFit", Error(isForeign: false, skipsHash: true));
-        Assert.Equal(cut == 0 ? null : "SnapshotNotFit", Error(isForeign: true, skipsHash: false));
+        Assert.Equal("SnapshotRejected", Error(isForeign: false, skipsHash: true));
+        Assert.Equal(cut == 0 ? null : "SnapshotRejected", Error(isForeign: true, skipsHash: false));
         Assert.Equal(whenAllowed, Error(isForeign: true, skipsHash: true));
     }
 
@@ -115,7 +115,7 @@ public sealed class ClusterRestoreTests
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(
             () => new RestoreSource("infra0").FetchAsync(database, folder, Token));
 
-        Assert.Equal("SurvivorDamaged", error.ErrorId);
+        Assert.Equal("SurvivorDataCorrupt", error.ErrorId);
         Assert.Empty(Directory.GetFiles(folder));
     }
 

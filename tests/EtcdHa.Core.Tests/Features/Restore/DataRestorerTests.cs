@@ -29,7 +29,7 @@ public sealed class DataRestorerTests
         host.Write(Folder + "/data/member/snap/db", "new");
         host.Write(Folder + "/data/member/wal/0.wal", "new");
 
-        await On(host, Topology with { ExtraArgs = [new("wal-dir", "/var/lib/etcd/wal")] }).PutAsync(Token);
+        await On(host, Topology with { ExtraArgs = [new("wal-dir", "/var/lib/etcd/wal")] }).SwapAsync(Token);
 
         Assert.Equal(("new", "new"), (host.Read("/var/lib/etcd/member/snap/db"), host.Read("/var/lib/etcd/wal/0.wal")));
         Assert.False(Directory.Exists(host["/var/lib/etcd/member/wal"]));
@@ -56,22 +56,22 @@ public sealed class DataRestorerTests
         await using TestHost host = await TestHost.CreateAsync();
         DataRestorer restorer = On(host);
         await restorer.MarkAsync("infra0", new(7, 900), Token);
-        await restorer.KeepOnlyOfAsync(Of("then"), Token);
+        await restorer.DeleteStaleFilesAsync(Of("then"), Token);
         host.Write(Folder + "/snapshot.db", "then");
         host.Write(Folder + "/data/member/snap/db", "made of it");
 
-        await restorer.KeepOnlyOfAsync(Of("then"), Token);
+        await restorer.DeleteStaleFilesAsync(Of("then"), Token);
         Assert.Equal((true, true), await LeftAsync());
-        await restorer.KeepOnlyOfAsync(Of("now"), Token);
+        await restorer.DeleteStaleFilesAsync(Of("now"), Token);
         Assert.Equal((false, false), await LeftAsync());
 
         host.Write(Folder + "/snapshot.db", "later");
-        await restorer.KeepOnlyOfAsync(Of("later"), Token);
+        await restorer.DeleteStaleFilesAsync(Of("later"), Token);
         Assert.Equal((true, false), await LeftAsync());
 
         async Task<(bool, bool)> LeftAsync()
         {
-            RestoreMark? mark = await host.Session.QueryAsync(RestoreMark.Query(Topology), Token);
+            RestoreRecord? mark = await host.Session.QueryAsync(RestoreRecord.Query(Topology), Token);
             Assert.Equal(new(7, 900), mark!.Revisions);
             return (mark.HasFile, mark.IsReady);
         }
@@ -84,10 +84,10 @@ public sealed class DataRestorerTests
         host.Write("/var/lib/etcd/member/snap/db", "new");
         DataRestorer restorer = On(host);
         await restorer.MarkAsync("source", new(7, 900), Token);
-        await RestoreMark.RemoveFolderAsync(host.Session, Topology, Token);
+        await RestoreRecord.RemoveFolderAsync(host.Session, Topology, Token);
 
         await restorer.MarkStartedAsync(Token);
-        await RestoreMark.RemoveFolderAsync(host.Session, Topology, Token);
+        await RestoreRecord.RemoveFolderAsync(host.Session, Topology, Token);
 
         Assert.False(Directory.Exists(host[Folder]));
     }

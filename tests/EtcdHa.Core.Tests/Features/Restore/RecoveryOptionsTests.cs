@@ -29,9 +29,9 @@ public sealed class RecoveryOptionsTests
 
             Assert.Equal(["newer", "infra0", older.Path, "foreign"], found.Select(o => o.Source));
             Assert.Equal((same.Revision, same.ConsistentIndex, same.Term), (found[1].Revision, found[1].Index, found[1].Term));
-            Assert.EndsWith($"(after revision {older.Revision}, up to at least 500)", found[2].Loses, StringComparison.Ordinal);
+            Assert.EndsWith($"(after revision {older.Revision}, up to at least 500)", found[2].DataLoss, StringComparison.Ordinal);
             Assert.Equal([2, 3, 4, null], found.Select(o => o.Number));
-            Assert.Equal((EtcdRecoveryWay.None, ""), (found[3].Way, found[3].Command));
+            Assert.Equal((EtcdRecoveryMethod.None, ""), (found[3].Method, found[3].Command));
 
             cluster[0].Write("/var/lib/etcd/member/snap/db", "damaged");
             Assert.Equal([older.Path, "infra0"], (await options.FindAsync([older], Token)).Skip(1).Select(o => o.Source));

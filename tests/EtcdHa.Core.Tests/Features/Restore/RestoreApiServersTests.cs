@@ -18,6 +18,6 @@ public sealed class RestoreApiServersTests
         await servers.RestartAsync(TestContext.Current.CancellationToken);
 
         Assert.Contains("cp1", Assert.Single(warnings), StringComparison.Ordinal);
-        Assert.Equal("RestoredWithoutApiServers", servers.Failure?.ErrorId);
+        Assert.Equal("RestoreApiServerRestartFailed", servers.Failure?.ErrorId);
     }
 }

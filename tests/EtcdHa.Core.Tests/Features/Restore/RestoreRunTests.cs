@@ -71,7 +71,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
     {
         await BuildAsync(canRaiseRevision: false);
 
-        Assert.Equal(["RestoreKeepsRevision", "RestoreKeepsRevision"], (await RestoreAsync(Survivor)).ErrorIds());
+        Assert.Equal(["RevisionBumpUnsupported", "RevisionBumpUnsupported"], (await RestoreAsync(Survivor)).ErrorIds());
 
         Assert.All(Hosts, host => Assert.True(HasManifest(host)));
 
@@ -100,7 +100,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
         Assert.All(Hosts, host => Assert.Matches(
             $"--initial-cluster-token={restored.Topology.InitialClusterToken} .*--bump-revision=[0-9]{{10,}} --mark-compacted", host.Read(RestoreLog)));
         Assert.False(_etcd.HasNoSpaceAlarm);
-        Assert.All(Hosts, host => Assert.False(Directory.Exists(host[RestoreMark.Folder(Cluster.Topology)])));
+        Assert.All(Hosts, host => Assert.False(Directory.Exists(host[RestoreRecord.Folder(Cluster.Topology)])));
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
         EtcdOperationError error = Assert.Single((await RestoreAsync(Survivor)).Errors);
 
-        Assert.Equal(("RestoredWithoutSpace", true), (error.ErrorId, _etcd.HasNoSpaceAlarm));
+        Assert.Equal(("RestoreQuotaExceeded", true), (error.ErrorId, _etcd.HasNoSpaceAlarm));
         Assert.Equal(_etcd.Running!.ClusterId, StagedTopology.Read(Cluster.StagingPath).ClusterId);
     }
 
@@ -145,7 +145,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
         EtcdOperation restore = await RestoreAsync(Survivor);
 
-        Assert.Equal(hasCaKey ? [] : ["CertificateAuthorityKeyMissing"], restore.ErrorIds());
+        Assert.Equal(hasCaKey ? [] : ["CaKeyMissing"], restore.ErrorIds());
         Assert.Equal(hasCaKey ? EtcdRunOutcome.Completed : EtcdRunOutcome.Refused, restore.Outcome);
         Assert.Equal(hasCaKey, folder.Certificates(Cluster.Topology, replaced, DateTimeOffset.UtcNow).AreValid);
         Assert.All(Hosts, host => Assert.Equal((true, hasCaKey), (HasManifest(host), File.Exists(host[RestoreLog]))));
@@ -162,11 +162,11 @@ public sealed class RestoreRunTests : IAsyncDisposable
         EtcdOperation restore = await RestoreAsync(Survivor);
 
         Assert.Equal(EtcdRunOutcome.Refused, restore.Outcome);
-        Assert.Contains("HostAuthorityDiffers", restore.ErrorIds());
+        Assert.Contains("HostCaMismatch", restore.ErrorIds());
     }
 
     [Theory]
-    [InlineData("infra2", "", "HostMayServe")]
+    [InlineData("infra2", "", "RestoreHostUnreachable")]
     [InlineData("infra2", "infra2", null)]
     [InlineData("infra1 infra2", "infra1 infra2", "RestoreWithoutQuorum")]
     public async Task A_restore_leaves_out_only_a_minority_of_hosts_that_are_named_as_lost(string unreachable, string lost, string? expected)
@@ -248,7 +248,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
                 *'snapshot restore'*)
                     [ ! -e {RestoreFails} ] || exit 1
                     echo "$*" >> {RestoreLog}
-                    cd {RestoreMark.Folder(Cluster.Topology)} && mkdir -p making/member/snap && cp snapshot.db making/member/snap/db ;;
+                    cd {RestoreRecord.Folder(Cluster.Topology)} && mkdir -p making/member/snap && cp snapshot.db making/member/snap/db ;;
             esac
             """);
     }

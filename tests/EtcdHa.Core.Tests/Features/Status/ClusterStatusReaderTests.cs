@@ -51,9 +51,9 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         }
 
         Assert.Equal(100, rows.DistinctBy(r => r.Cluster).Count());
-        EtcdClusterStatus right = Assert.Single(rows, r => r.State != EtcdClusterState.Unknown);
-        Assert.Equal(("real", EtcdClusterState.Ok, "", 3, 1), (right.Cluster, right.State, right.Reason, right.Healthy, right.SpareFailures));
-        Assert.All(rows.Where(r => r != right), r => Assert.NotEmpty(r.Reason));
+        EtcdClusterStatus valid = Assert.Single(rows, r => r.State != EtcdClusterState.Unknown);
+        Assert.Equal(("real", EtcdClusterState.Ok, "", 3, 1), (valid.Cluster, valid.State, valid.Reason, valid.Healthy, valid.FaultTolerance));
+        Assert.All(rows.Where(r => r != valid), r => Assert.NotEmpty(r.Reason));
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         cluster.Signal(1, "STOP");
         EtcdClusterStatus two = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
 
-        Assert.Equal((EtcdClusterState.AtRisk, 2, 0), (one.State, one.Healthy, one.SpareFailures));
+        Assert.Equal((EtcdClusterState.AtRisk, 2, 0), (one.State, one.Healthy, one.FaultTolerance));
         Assert.Equal((EtcdClusterState.NoQuorum, 0), (two.State, two.Healthy));
     }
 
@@ -86,7 +86,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         });
         using var shared = new SshConnectionPool(keepsIdle: false);
         var reader = new ClusterStatusReader(
-            shared.Through(_ => connector), throughSsh: true, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [],
+            shared.CreateConnector(_ => connector), throughSsh: true, new SshTargetResolver(new SshEnvironment("ubuntu", "/nowhere", "/nowhere/known_hosts", _ => true)), [],
             TimeSpan.FromSeconds(60), TimeProvider.System);
 
         EtcdClusterStatus status = await reader.ReadAsync(cluster.Topology, cluster.StagingPath, TestContext.Current.CancellationToken);
@@ -115,7 +115,7 @@ public sealed class ClusterStatusReaderTests(ITestOutputHelper output)
         public bool IsClosed { get; private set; }
 
         public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
-            => throw new EtcdHostException(EtcdError.RemoteToolMissing, "fake", "sh");
+            => throw new EtcdHostException(EtcdError.RemoteToolNotFound, "fake", "sh");
 
         public async Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken)
         {

@@ -48,14 +48,14 @@ public sealed class ClusterStatusTests
     {
         EtcdClusterStatus status = Status(members);
 
-        Assert.Equal((state, spare), (status.State, status.SpareFailures));
+        Assert.Equal((state, spare), (status.State, status.FaultTolerance));
         Assert.Equal(state == Ok, status.Reason.Length == 0);
     }
 
     [Fact]
     public void What_nobody_told_is_unknown_although_a_member_serves()
     {
-        EtcdClusterStatus status = ClusterStatus.Of(Quorum("SSS") with { IsListKnown = false }, null, [], Now);
+        EtcdClusterStatus status = ClusterStatus.Of(Quorum("SSS") with { IsMemberListKnown = false }, null, [], Now);
 
         Assert.Equal((Unknown, "no member returned the member list"), (status.State, status.Reason));
     }
@@ -135,7 +135,7 @@ public sealed class ClusterStatusTests
         };
         EtcdBackup[] backups =
         [
-            Backup(1, "c1", new EtcdSnapshotFinding(EtcdSnapshotFault.SealBroken, "")), Backup(2, "c2"), Backup(2, null), Backup(4, "c1"), Backup(3, "c1"),
+            Backup(1, "c1", new EtcdSnapshotFinding(EtcdSnapshotFault.ChecksumMismatch, "")), Backup(2, "c2"), Backup(2, null), Backup(4, "c1"), Backup(3, "c1"),
         ];
 
         Assert.Equal(Now.AddHours(-3), ClusterStatus.Of(Quorum("SSS"), null, backups, Now).VerifiedBackup);
@@ -170,7 +170,7 @@ public sealed class ClusterStatusTests
         {
             Topology = new EtcdTopology { Name = name, KubernetesVersion = "v1.36.3", Members = all },
             ClusterId = members.Contains('S', StringComparison.Ordinal) ? "c1" : null,
-            IsListKnown = members.Contains('S', StringComparison.Ordinal),
+            IsMemberListKnown = members.Contains('S', StringComparison.Ordinal),
             Members =
             [
                 .. members.Select((c, i) => new EtcdQuorumMember
@@ -179,7 +179,7 @@ public sealed class ClusterStatusTests
                     Id = $"{i}",
                     Member = all[i],
                     IsLeader = i == 0 && c == 'S',
-                    Service = c switch { 'S' => EtcdMemberService.Serving, 'N' or 'T' => EtcdMemberService.NotServing, _ => EtcdMemberService.Unknown },
+                    ServingState = c switch { 'S' => EtcdServingState.Serving, 'N' or 'T' => EtcdServingState.NotServing, _ => EtcdServingState.Unknown },
                     Reason = c == 'S' ? "" : "connection refused",
                     Health = c switch
                     {

@@ -61,13 +61,13 @@ internal static class JsonForm
         }
     }
 
-    private static string TypeOf(JsonElement value, string[] wanted) => value.ValueKind switch
+    private static string TypeOf(JsonElement value, string[] desired) => value.ValueKind switch
     {
         JsonValueKind.Object => "object",
         JsonValueKind.Array => "array",
         JsonValueKind.String => "string",
         JsonValueKind.True or JsonValueKind.False => "boolean",
         JsonValueKind.Null => "null",
-        _ => wanted.Contains("integer") && !value.GetRawText().Contains('.', StringComparison.Ordinal) ? "integer" : "number",
+        _ => desired.Contains("integer") && !value.GetRawText().Contains('.', StringComparison.Ordinal) ? "integer" : "number",
     };
 }

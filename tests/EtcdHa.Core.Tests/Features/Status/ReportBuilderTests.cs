@@ -10,7 +10,7 @@ public sealed class ReportBuilderTests
         ReportSummary summary = SampleReport.Right().Summary;
 
         Assert.True(summary.Healthy);
-        Assert.Equal((3, 3, 9), (summary.HealthyMembers, summary.HostsSeen, summary.FilesRight));
+        Assert.Equal((3, 3, 9), (summary.HealthyMembers, summary.HostsSeen, summary.FilesValid));
         Assert.Equal((null, null, 0, null), (summary.Changes, summary.Restarts, summary.PendingChanges, summary.PendingProblem));
         Assert.Equal(("etcd/server", "infra0", 364), (summary.FirstExpiry!.Certificate, summary.FirstExpiry.Member, summary.FirstExpiry.Days));
         Assert.Empty(summary.Findings);

@@ -34,7 +34,7 @@ public sealed partial class StatusReportTests
     public void A_plugins_first_line_has_one_bar_and_performance_data_behind_it()
     {
         Assert.Equal(
-            "ETCD OK - production: Ok, 3 of 3 healthy | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 spare_failures=1 lag=0 db=0% certificate_days=200"
+            "ETCD OK - production: Ok, 3 of 3 healthy | Ok=1 Degraded=0 AtRisk=0 Unknown=0 NoQuorum=0 fault_tolerance=1 lag=0 db=0% certificate_days=200"
                 + $"\nNote: {ControlPlaneRules.NotListed}",
             StatusReport.For(EtcdStatusFormat.Nagios, [Right]).Text);
 
@@ -78,7 +78,7 @@ public sealed partial class StatusReportTests
         JsonElement[] clusters = [.. json.RootElement.GetProperty("clusters").EnumerateArray()];
         Assert.Equal(["Unknown", "Ok"], clusters.Select(c => c.GetProperty("state").GetString()));
         Assert.All(clusters, c => Assert.Equal(
-            "cluster endpoint clusterId state reason healthy voters spareFailures leader versions advisories dbSize dbSizeQuota lag certificateNotAfter isControlPlaneChecked verifiedBackup backupSchedule alarms pendingMembers notes time",
+            "cluster endpoint clusterId state reason healthy voters faultTolerance leader versions advisories dbSize dbSizeQuota lag certificateNotAfter isControlPlaneChecked verifiedBackup backupSchedule alarms pendingMembers notes time",
             string.Join(' ', c.EnumerateObject().Select(p => p.Name))));
         Assert.Equal("2027-07-11T08:00:00Z", clusters[1].GetProperty("certificateNotAfter").GetString());
         Assert.All(["certificateNotAfter", "alarms", "versions"], key => Assert.Equal(JsonValueKind.Null, clusters[0].GetProperty(key).ValueKind));

@@ -125,7 +125,7 @@ public sealed class MemberRemoverTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => RemoveAsync(host, TimeSpan.FromSeconds(1)));
 
-        Assert.Equal("EtcdStillRuns", error.ErrorId);
+        Assert.Equal("EtcdStopTimeout", error.ErrorId);
         Assert.Contains("the kubelet is inactive (dead)", error.Message, StringComparison.Ordinal);
         Assert.Equal("manifest", host.Read(Manifest));
         Assert.True(File.Exists(host["/etc/kubernetes/pki/etcd/server.key"]));
@@ -143,7 +143,7 @@ public sealed class MemberRemoverTests
         await using TestHost host = await BuiltAsync();
         using HostProcess holder = await host.LockAsync(_topology.DataDirectory + "/member/snap/db");
 
-        Assert.Equal("EtcdStillRuns", (await Assert.ThrowsAsync<EtcdHostException>(() => RemoveAsync(host, TimeSpan.FromSeconds(1)))).ErrorId);
+        Assert.Equal("EtcdStopTimeout", (await Assert.ThrowsAsync<EtcdHostException>(() => RemoveAsync(host, TimeSpan.FromSeconds(1)))).ErrorId);
     }
 
     [Fact]

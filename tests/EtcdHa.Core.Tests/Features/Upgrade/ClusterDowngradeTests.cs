@@ -136,9 +136,9 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
 
     private object Downgrade(byte[] request)
     {
-        DowngradeRequest asked = DowngradeRequest.Parser.ParseFrom(request);
-        _sent.Enqueue((asked.Action, asked.Version));
-        if (_isEnabled == (asked.Action == Enable))
+        DowngradeRequest requested = DowngradeRequest.Parser.ParseFrom(request);
+        _sent.Enqueue((requested.Action, requested.Version));
+        if (_isEnabled == (requested.Action == Enable))
         {
             return StatusCode.FailedPrecondition;
         }
@@ -148,7 +148,7 @@ public sealed class ClusterDowngradeTests : IAsyncLifetime
             return new DowngradeResponse { Version = "3.6" };
         }
 
-        _isEnabled = asked.Action == Enable;
+        _isEnabled = requested.Action == Enable;
         return _isAnswerLost ? StatusCode.Unavailable : new DowngradeResponse { Version = "3.6" };
     }
 

@@ -21,8 +21,8 @@ public sealed class ClusterUpgradeTests
         var update = new ClusterUpgrade(View("3.5.16", "3.5.32", "3.5.32"), UpgradePath.Desired(Topology, "3.6.14", null), "/staging");
 
         Assert.Equal(["3.5.32-0", "3.6.14-0"], update.Hops.Select(l => l.ImageTag));
-        Assert.Equal("from etcd 3.5.16 and 3.5.32 to 3.5.32, then 3.6.14", Row(update, EtcdUpdateCheckKind.Way).Finding);
-        Assert.Equal("infra0: 3.5.16; infra1, infra2: 3.5.32", Row(update, EtcdUpdateCheckKind.Version).Finding);
+        Assert.Equal("from etcd 3.5.16 and 3.5.32 to 3.5.32, then 3.6.14", Row(update, EtcdUpgradeCheckKind.UpgradePath).Finding);
+        Assert.Equal("infra0: 3.5.16; infra1, infra2: 3.5.32", Row(update, EtcdUpgradeCheckKind.Version).Finding);
         Assert.DoesNotContain(update.Evaluate(), c => c.Severity == EtcdCheckSeverity.Error);
     }
 
@@ -32,7 +32,7 @@ public sealed class ClusterUpgradeTests
         EtcdTopology old = Topology with { KubernetesVersion = "v1.30.14", ImageTag = "3.4.23-0", ExtraArgs = [new("debug=true")] };
         var update = new ClusterUpgrade(View(old, "3.4.23", "3.4.23", "3.4.23"), UpgradePath.Desired(old, "3.5.30", null), "/staging");
 
-        EtcdUpdateCheck row = Row(update, EtcdUpdateCheckKind.Arguments);
+        EtcdUpgradeCheck row = Row(update, EtcdUpgradeCheckKind.Arguments);
         Assert.Equal(EtcdCheckSeverity.Error, row.Severity);
         Assert.Contains("--debug", row.Finding, StringComparison.Ordinal);
     }
@@ -40,9 +40,9 @@ public sealed class ClusterUpgradeTests
     [Fact]
     public void Fault64_The_minor_before_is_refused_once_no_member_is_old()
     {
-        EtcdTopology wanted = UpgradePath.Desired(Topology, "3.4.23", null);
-        Assert.Equal(EtcdCheckSeverity.Error, Row(new(View("3.5.32", "3.5.32", "3.5.32"), wanted, "/staging"), EtcdUpdateCheckKind.Way).Severity);
-        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(View("3.4.23", "3.5.32", "3.5.32"), wanted, "/staging"), EtcdUpdateCheckKind.Way).Severity);
+        EtcdTopology desired = UpgradePath.Desired(Topology, "3.4.23", null);
+        Assert.Equal(EtcdCheckSeverity.Error, Row(new(View("3.5.32", "3.5.32", "3.5.32"), desired, "/staging"), EtcdUpgradeCheckKind.UpgradePath).Severity);
+        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(View("3.4.23", "3.5.32", "3.5.32"), desired, "/staging"), EtcdUpgradeCheckKind.UpgradePath).Severity);
     }
 
     [Theory]
@@ -52,15 +52,15 @@ public sealed class ClusterUpgradeTests
     [InlineData("3.6.14", "3.5.16", true, ", then 3.5.16.")] // from there no member could get 3.6 again
     [InlineData("3.6.14", "3.4.23", true, "-Downgrade can reach 3.5.")]
     [InlineData("3.5.33", "3.4.23", true, "restored from a snapshot.")]
-    public void Fault64_etcd_goes_back_one_minor_by_its_own_API_and_from_3_6_on(string now, string wanted, bool mayDowngrade, string? remedy)
+    public void Fault64_etcd_goes_back_one_minor_by_its_own_API_and_from_3_6_on(string now, string desired, bool mayDowngrade, string? remedy)
     {
         EtcdTopology topology = Topology with { ImageTag = now + "-0" };
-        var update = new ClusterUpgrade(View(topology, now, now, now), UpgradePath.Desired(topology, wanted, null), "/staging") { MayDowngrade = mayDowngrade };
+        var update = new ClusterUpgrade(View(topology, now, now, now), UpgradePath.Desired(topology, desired, null), "/staging") { MayDowngrade = mayDowngrade };
 
-        EtcdUpdateCheck way = Row(update, EtcdUpdateCheckKind.Way);
-        Assert.Equal(remedy is null ? EtcdCheckSeverity.Passed : EtcdCheckSeverity.Error, way.Severity);
-        Assert.Contains(remedy ?? "", way.Remedy, StringComparison.Ordinal);
-        Assert.True(update.LowersData);
+        EtcdUpgradeCheck path = Row(update, EtcdUpgradeCheckKind.UpgradePath);
+        Assert.Equal(remedy is null ? EtcdCheckSeverity.Passed : EtcdCheckSeverity.Error, path.Severity);
+        Assert.Contains(remedy ?? "", path.Remedy, StringComparison.Ordinal);
+        Assert.True(update.DowngradesData);
     }
 
     [Fact]
@@ -74,12 +74,12 @@ public sealed class ClusterUpgradeTests
         ];
         view = view with { Quorum = view.Quorum with { Members = members } };
 
-        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.Before(view, false));
+        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.RollbackTarget(view, false));
         Assert.Equal("3.6.14-0", before.ImageTag);
         ClusterUpgrade back = new(view, before, "/staging");
         ClusterUpgrade on = new(view, UpgradePath.Desired(now, "3.5.33", null), "/staging");
-        Assert.Equal((true, false), (back.EndsDowngrade, back.LowersData));
-        Assert.Equal((false, false), (on.EndsDowngrade, on.LowersData));
+        Assert.Equal((true, false), (back.CancelsDowngrade, back.DowngradesData));
+        Assert.Equal((false, false), (on.CancelsDowngrade, on.DowngradesData));
         Assert.DoesNotContain(back.Evaluate().Concat(on.Evaluate()), c => c.Severity == EtcdCheckSeverity.Error);
     }
 
@@ -93,12 +93,12 @@ public sealed class ClusterUpgradeTests
         ClusterView view = View(Topology with { ImageTag = "3.5.33-0" }, "3.5.33", "3.5.33", "3.6.14");
         if (isNewestDown)
         {
-            EtcdQuorumMember down = view.Quorum.Members[2] with { Service = EtcdMemberService.NotServing, Health = null };
+            EtcdQuorumMember down = view.Quorum.Members[2] with { ServingState = EtcdServingState.NotServing, Health = null };
             view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Take(2), down] } };
         }
 
-        Assert.Equal(before, ClusterUpgrade.Before(view, wasBegun)?.ImageTag);
-        Assert.Null(ClusterUpgrade.Before(View(Topology with { ImageTag = "3.5.33-0" }, "3.5.33", "3.5.33", "3.5.33"), wasBegun));
+        Assert.Equal(before, ClusterUpgrade.RollbackTarget(view, wasBegun)?.ImageTag);
+        Assert.Null(ClusterUpgrade.RollbackTarget(View(Topology with { ImageTag = "3.5.33-0" }, "3.5.33", "3.5.33", "3.5.33"), wasBegun));
     }
 
     // The third member is held, and what it runs is where the way back leads.
@@ -114,23 +114,23 @@ public sealed class ClusterUpgradeTests
         bool isDown = false;
         foreach (string patch in patches)
         {
-            EtcdTopology wanted = UpgradePath.Desired(view.Quorum.Topology, patch, null);
-            isDown = new ClusterUpgrade(view, wanted, "/staging").LeadsDown(isDown);
-            view = View(wanted, patch, patch, held);
+            EtcdTopology desired = UpgradePath.Desired(view.Quorum.Topology, patch, null);
+            isDown = new ClusterUpgrade(view, desired, "/staging").IsDowngradeDirection(isDown);
+            view = View(desired, patch, patch, held);
         }
 
-        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.Before(view, isDown));
+        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.RollbackTarget(view, isDown));
         Assert.Equal(held + "-0", before.ImageTag);
 
         // A way back that is interrupted does not turn round.
-        Assert.Equal(isDown, new ClusterUpgrade(view, before, "/staging").LeadsDown(isDown));
+        Assert.Equal(isDown, new ClusterUpgrade(view, before, "/staging").IsDowngradeDirection(isDown));
     }
 
     [Fact]
     public void The_last_member_on_the_way_to_the_patch_between_is_waited_for()
     {
         ClusterView view = View("3.5.33", "3.5.33", "3.5.33");
-        EtcdQuorumMember starting = view.Quorum.Members[2] with { Service = EtcdMemberService.NotServing, Health = null };
+        EtcdQuorumMember starting = view.Quorum.Members[2] with { ServingState = EtcdServingState.NotServing, Health = null };
         view = view with { Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Take(2), starting] } };
         Assert.Equal("infra2", new ClusterUpgrade(view, UpgradePath.Desired(Topology, "3.6.14", null), "/staging").Starting?.Name);
     }
@@ -140,16 +140,16 @@ public sealed class ClusterUpgradeTests
     {
         ClusterView view = View("3.5.16", "3.5.16", "3.5.16");
         view = view with { Quorum = view.Quorum with { Problems = ["infra1: connection refused"] } };
-        EtcdUpdateCheck row = Row(new(view, UpgradePath.Desired(Topology, "3.5.30", null), "/staging"), EtcdUpdateCheckKind.Health);
+        EtcdUpgradeCheck row = Row(new(view, UpgradePath.Desired(Topology, "3.5.30", null), "/staging"), EtcdUpgradeCheckKind.Health);
         Assert.Equal((EtcdCheckSeverity.Error, "infra1: connection refused"), (row.Severity, row.Finding));
     }
 
     [Fact]
     public void The_way_back_leads_to_the_image_of_a_member_that_is_old_and_ends_with_the_last_one()
     {
-        Assert.Equal("3.4.23-0", ClusterUpgrade.Before(View("3.4.23", "3.5.32", "3.5.32"), false)?.ImageTag);
-        Assert.Equal("3.4.23-0", ClusterUpgrade.Before(View("3.4.23", "3.4.23", "3.4.23"), false)?.ImageTag);
-        Assert.Null(ClusterUpgrade.Before(View("3.5.32", "3.5.32", "3.5.32"), false));
+        Assert.Equal("3.4.23-0", ClusterUpgrade.RollbackTarget(View("3.4.23", "3.5.32", "3.5.32"), false)?.ImageTag);
+        Assert.Equal("3.4.23-0", ClusterUpgrade.RollbackTarget(View("3.4.23", "3.4.23", "3.4.23"), false)?.ImageTag);
+        Assert.Null(ClusterUpgrade.RollbackTarget(View("3.5.32", "3.5.32", "3.5.32"), false));
     }
 
     // Its host has the manifest of 3.5.32, and the topology's file may be as old as the others.
@@ -159,17 +159,17 @@ public sealed class ClusterUpgradeTests
     public void An_update_that_was_interrupted_while_a_new_etcd_did_not_run_can_go_back(string tag)
     {
         ClusterView view = View(Topology with { KubernetesVersion = "v1.30.14", ImageTag = tag }, "3.5.32", "3.4.23", "3.4.23");
-        EtcdQuorumMember down = view.Quorum.Members[0] with { Service = EtcdMemberService.NotServing, Reason = "connection refused", Health = null };
+        EtcdQuorumMember down = view.Quorum.Members[0] with { ServingState = EtcdServingState.NotServing, Reason = "connection refused", Health = null };
         view = view with { Quorum = view.Quorum with { Members = [down, .. view.Quorum.Members.Skip(1)], Problems = ["infra0: connection refused"] } };
 
-        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.Before(view, false));
+        EtcdTopology before = Assert.IsType<EtcdTopology>(ClusterUpgrade.RollbackTarget(view, false));
         Assert.Equal("3.4.23-0", before.ImageTag);
-        Assert.Equal(EtcdCheckSeverity.Warning, Row(new(view, before, "/staging"), EtcdUpdateCheckKind.Health).Severity);
+        Assert.Equal(EtcdCheckSeverity.Warning, Row(new(view, before, "/staging"), EtcdUpgradeCheckKind.Health).Severity);
 
         // It may be starting still: who goes on waits for that, and then it bars the way.
         var onwards = new ClusterUpgrade(view, UpgradePath.Desired(view.Quorum.Topology, "3.5.32", null), "/staging");
         Assert.Equal((null, "infra0"), (new ClusterUpgrade(view, before, "/staging").Starting?.Name, onwards.Starting?.Name));
-        Assert.Equal(EtcdCheckSeverity.Error, Row(onwards, EtcdUpdateCheckKind.Health).Severity);
+        Assert.Equal(EtcdCheckSeverity.Error, Row(onwards, EtcdUpgradeCheckKind.Health).Severity);
     }
 
     [Fact]
@@ -177,17 +177,17 @@ public sealed class ClusterUpgradeTests
     {
         EtcdTopology now = Topology with { ImageTag = "3.6.11-0" };
         ClusterView view = View(now, "3.6.11", "3.6.11", "3.6.11");
-        EtcdTopology wanted = UpgradePath.Desired(now, "3.5.32", null);
-        Assert.Equal(EtcdCheckSeverity.Error, Row(new(view, wanted, "/staging"), EtcdUpdateCheckKind.Way).Severity);
+        EtcdTopology desired = UpgradePath.Desired(now, "3.5.32", null);
+        Assert.Equal(EtcdCheckSeverity.Error, Row(new(view, desired, "/staging"), EtcdUpgradeCheckKind.UpgradePath).Severity);
 
         view = view with
         {
             Quorum = view.Quorum with { Members = [.. view.Quorum.Members.Select(m => m with { Health = m.Health! with { StorageVersion = "3.5.0" } })] },
         };
-        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(view, wanted, "/staging"), EtcdUpdateCheckKind.Way).Severity);
+        Assert.Equal(EtcdCheckSeverity.Passed, Row(new(view, desired, "/staging"), EtcdUpgradeCheckKind.UpgradePath).Severity);
     }
 
-    private static EtcdUpdateCheck Row(ClusterUpgrade update, EtcdUpdateCheckKind check) => Assert.Single(update.Evaluate(), c => c.Check == check);
+    private static EtcdUpgradeCheck Row(ClusterUpgrade update, EtcdUpgradeCheckKind check) => Assert.Single(update.Evaluate(), c => c.Check == check);
 
     private static ClusterView View(params string[] versions) => View(Topology, versions);
 
@@ -197,14 +197,14 @@ public sealed class ClusterUpgradeTests
         {
             Topology = topology,
             ClusterId = "c",
-            IsListKnown = true,
+            IsMemberListKnown = true,
             Members =
             [
                 .. topology.Members.Zip(versions, (m, version) => new EtcdQuorumMember
                 {
                     Name = m.Name,
                     Member = m,
-                    Service = EtcdMemberService.Serving,
+                    ServingState = EtcdServingState.Serving,
                     Health = new EtcdEndpointHealth { Endpoint = "", Healthy = true, Took = default, Version = version },
                 }),
             ],

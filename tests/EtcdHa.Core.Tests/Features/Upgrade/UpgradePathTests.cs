@@ -19,12 +19,12 @@ public sealed class UpgradePathTests
     [InlineData("v1.30.14", "3.4.23-0", null, "v1.33.13", "v1.30.14 3.5.24-0", "v1.33.13 3.5.24-0")]
     [InlineData("v1.33.13", "3.5.24-0", null, "v1.37.1", "v1.33.13 3.5.32-0", "v1.33.13 3.6.11-0", "v1.37.1 3.6.11-0", "v1.37.1 3.7.0-0")]
     [InlineData("v1.36.3", "3.6.8-0", null, "v1.36.5", "v1.36.3 3.6.8-0", "v1.36.5 3.6.8-0")]
-    public void Minors_come_one_at_a_time_and_the_manifest_follows(string kubernetes, string tag, string? etcd, string? then, params string[] way)
+    public void Minors_come_one_at_a_time_and_the_manifest_follows(string kubernetes, string tag, string? etcd, string? then, params string[] path)
     {
         EtcdTopology now = Topology(kubernetes, tag);
         IReadOnlyList<EtcdTopology> links = UpgradePath.Hops(now, UpgradePath.Desired(now, etcd, then), EtcdImage.VersionOf(tag)!);
 
-        Assert.Equal(way, links.Select(l => $"{l.KubernetesVersion} {l.ImageTag}"));
+        Assert.Equal(path, links.Select(l => $"{l.KubernetesVersion} {l.ImageTag}"));
         Assert.All(links, link => TopologyRules.Validate(link));
     }
 
@@ -58,10 +58,10 @@ public sealed class UpgradePathTests
     public void An_argument_gets_the_name_that_the_manifest_has()
     {
         EtcdTopology now = Topology("v1.33.13", "3.6.8-0") with { ExtraArgs = [new("experimental-watch-progress-notify-interval", "10s")] };
-        EtcdTopology wanted = UpgradePath.Desired(now, "3.6.8", "v1.36.3");
+        EtcdTopology desired = UpgradePath.Desired(now, "3.6.8", "v1.36.3");
 
-        Assert.Equal(new EtcdNameValue("watch-progress-notify-interval", "10s"), Assert.Single(wanted.ExtraArgs));
-        TopologyRules.Validate(wanted);
+        Assert.Equal(new EtcdNameValue("watch-progress-notify-interval", "10s"), Assert.Single(desired.ExtraArgs));
+        TopologyRules.Validate(desired);
     }
 
     [Theory]
@@ -77,9 +77,9 @@ public sealed class UpgradePathTests
     public void Arguments_get_the_names_that_the_new_etcd_knows(string from, string to, string argument, params string[] then)
     {
         EtcdTopology now = Topology("v1.33.13", from + "-0") with { ExtraArgs = [new(argument)] };
-        EtcdTopology wanted = UpgradePath.Desired(now, to, null);
+        EtcdTopology desired = UpgradePath.Desired(now, to, null);
 
-        Assert.Equal(then, wanted.ExtraArgs.Select(a => $"{a.Name}={a.Value}"));
+        Assert.Equal(then, desired.ExtraArgs.Select(a => $"{a.Name}={a.Value}"));
     }
 
     // An argument replaces kubeadm's of the same name, which checks the data before a start.
@@ -91,12 +91,12 @@ public sealed class UpgradePathTests
             ExtraArgs = [new("experimental-stop-grpc-service-on-defrag=true")],
             Members = [new("infra0", "10.0.0.6") { ExtraArgs = [new("experimental-compact-hash-check-enabled=true")] }],
         };
-        EtcdTopology wanted = UpgradePath.Desired(now, "3.7.0", null);
+        EtcdTopology desired = UpgradePath.Desired(now, "3.7.0", null);
 
-        Assert.Equal(new EtcdNameValue("feature-gates", "InitialCorruptCheck=true,StopGRPCServiceOnDefrag=true"), Assert.Single(wanted.ExtraArgs));
+        Assert.Equal(new EtcdNameValue("feature-gates", "InitialCorruptCheck=true,StopGRPCServiceOnDefrag=true"), Assert.Single(desired.ExtraArgs));
         Assert.Equal(
             new EtcdNameValue("feature-gates", "InitialCorruptCheck=true,StopGRPCServiceOnDefrag=true,CompactHashCheck=true"),
-            Assert.Single(wanted.Members[0].ExtraArgs));
+            Assert.Single(desired.Members[0].ExtraArgs));
     }
 
     private static EtcdTopology Topology(string kubernetes, string tag) => new()

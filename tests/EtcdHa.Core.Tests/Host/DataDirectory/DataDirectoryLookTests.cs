@@ -59,7 +59,7 @@ public sealed class DataDirectoryLookTests
     [InlineData("")]
     [InlineData("data|something|\n")]
     public void An_answer_of_another_form_is_refused(string answer)
-        => Assert.Equal("HostAnswerUnreadable", Assert.Throws<EtcdHostException>(() => DataDirectoryState.Read(new("h", answer), Samples.Page())).ErrorId);
+        => Assert.Equal("HostResponseInvalid", Assert.Throws<EtcdHostException>(() => DataDirectoryState.Read(new("h", answer), Samples.Page())).ErrorId);
 
     [Fact]
     public void Text_that_is_no_base64_is_a_log_that_cannot_be_read()

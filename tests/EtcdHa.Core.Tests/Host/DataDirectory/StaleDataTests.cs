@@ -67,10 +67,10 @@ public sealed class StaleDataTests
     public async Task Data_of_another_cluster_or_without_a_readable_log_cannot_be_adopted()
     {
         await using TestHost host = await WithDataAsync();
-        Assert.Equal("DataDirectoryForeign", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Another, EtcdStaleData.Adopt))).ErrorId);
+        Assert.Equal("DataDirectoryNotAdoptable", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Another, EtcdStaleData.Adopt))).ErrorId);
 
         host.Write(Data + "/member/wal/0000000000000000-0000000000000000.wal", "damaged");
-        Assert.Equal("DataDirectoryForeign", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Own, EtcdStaleData.Adopt))).ErrorId);
+        Assert.Equal("DataDirectoryNotAdoptable", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Own, EtcdStaleData.Adopt))).ErrorId);
         Assert.Equal("DataDirectoryStale", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Own, EtcdStaleData.Refuse))).ErrorId);
     }
 

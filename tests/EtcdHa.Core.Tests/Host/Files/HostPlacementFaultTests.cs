@@ -94,7 +94,7 @@ public sealed class HostPlacementFaultTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(Key));
 
-        Assert.Equal("HostReadOnly", error.ErrorId);
+        Assert.Equal("HostFileSystemReadOnly", error.ErrorId);
         Assert.Contains("/etc/kubernetes/pki/.etcdha.", error.Message, StringComparison.Ordinal);
     }
 
@@ -111,7 +111,7 @@ public sealed class HostPlacementFaultTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(Key, file));
 
-        Assert.Equal("HostFileSystemsDiffer", error.ErrorId);
+        Assert.Equal("HostFileSystemMismatch", error.ErrorId);
         Assert.StartsWith($"{TestHost.HostName}: /etc/kubernetes/pki/etcd is on a different file system", error.Message, StringComparison.Ordinal);
         Assert.Equal("old key", host.Read(Key.Path));
         Assert.Empty(host.StagingDirectories);

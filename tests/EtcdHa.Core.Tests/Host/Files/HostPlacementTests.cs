@@ -148,11 +148,11 @@ public sealed class HostPlacementTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => host.ApplyAsync(new FileStep("~/x", "x"u8.ToArray(), HostStep.SshUserOwner, Readable, "~")));
-        string told = (await host.Session.QueryAsync(
+        string reported = (await host.Session.QueryAsync(
             [new WritablePathCheck().Query(Features.Preflight.Told.Subject())], TestContext.Current.CancellationToken, mayFail: true)).Text;
 
         Assert.Contains("ermission denied", error.Message, StringComparison.Ordinal);
-        Assert.Contains("ermission denied|~", told, StringComparison.Ordinal);
+        Assert.Contains("ermission denied|~", reported, StringComparison.Ordinal);
         Assert.Equal(("precious", "0:0 600 regular file"), (host.Read(precious), host.Stat(precious)));
     }
 
@@ -191,7 +191,7 @@ public sealed class HostPlacementTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(directoryInTheWay ? [Key] : [Pki]));
 
-        Assert.Equal("HostPathBlocked", error.ErrorId);
+        Assert.Equal("HostPathTypeMismatch", error.ErrorId);
         Assert.Equal($"{TestHost.HostName}: {(directoryInTheWay ? Key.Path + " exists but is not a file." : Pki.Path + " exists but is not a directory.")} Nothing was changed.", error.Message);
         Assert.Equal(before, host.Snapshot());
     }

@@ -28,7 +28,7 @@ public sealed class ImagePullerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Tools))]
-    public async Task The_program_that_fits_the_runtime_pulls_once(string tool, string socket, string look, string pull)
+    public async Task The_program_that_fits_the_runtime_pulls_once(string tool, string socket, string facts, string pull)
     {
         await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", socket);
         Install(host, tool);
@@ -39,7 +39,7 @@ public sealed class ImagePullerTests : IDisposable
         Assert.Equal((EtcdChange.Created, tool, Image, Id), (first.Status, first.Tool, first.Image, first.Digest));
         Assert.Equal((EtcdChange.Unchanged, tool, Image, Id), (second.Status, second.Tool, second.Image, second.Digest));
         string[] calls = [.. Calls(host).Where(c => c.StartsWith(tool, StringComparison.Ordinal) && !c.StartsWith(tool + " info", StringComparison.Ordinal))];
-        Assert.Equal(new[] { look, pull, look, look }.Select(c => $"{tool} {c.Replace("IMAGE", Image, StringComparison.Ordinal)}"), calls);
+        Assert.Equal(new[] { facts, pull, facts, facts }.Select(c => $"{tool} {c.Replace("IMAGE", Image, StringComparison.Ordinal)}"), calls);
         Assert.DoesNotContain(_warnings, w => w.Contains("image store", StringComparison.Ordinal));
     }
 
@@ -67,7 +67,7 @@ public sealed class ImagePullerTests : IDisposable
     {
         await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
-        Assert.Equal("ImageToolMissing", error.ErrorId);
+        Assert.Equal("ImageToolNotFound", error.ErrorId);
         Assert.Contains("crictl, ctr, podman, docker", error.Message, StringComparison.Ordinal);
         Assert.Equal("infra0", Assert.IsType<EtcdMember>(error.Subject).Name);
     }

@@ -81,7 +81,7 @@ public sealed class KubeletInstallerTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host));
 
-        Assert.Equal("KubeletIgnoresDropIn", error.ErrorId);
+        Assert.Equal("KubeletDropInOverridden", error.ErrorId);
         Assert.Contains(KubeletOptions.DefaultDropInPath, error.Message, StringComparison.Ordinal);
     }
 
@@ -183,7 +183,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Theory]
-    [InlineData("not-found", "inactive", "KubeletMissing")]
+    [InlineData("not-found", "inactive", "KubeletServiceNotFound")]
     [InlineData("masked", "inactive", "KubeletMasked")]
     public async Task A_host_without_a_usable_unit_is_left_as_it_is(string load, string active, string errorId)
     {
@@ -208,7 +208,7 @@ public sealed class KubeletInstallerTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host));
 
-        Assert.Equal("KubeletProgramMissing", error.ErrorId);
+        Assert.Equal("KubeletBinaryNotFound", error.ErrorId);
         Assert.Equal(before, host.Snapshot());
     }
 
@@ -282,7 +282,7 @@ public sealed class KubeletInstallerTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, new KubeletOptions(Generation: EtcdKubeletGeneration.Flags115)));
 
-        Assert.Equal("KubeletIgnoresDropIn", error.ErrorId);
+        Assert.Equal("KubeletDropInOverridden", error.ErrorId);
         Assert.Contains("--cgroup-driver=systemd", error.Message, StringComparison.Ordinal);
     }
 
@@ -317,7 +317,7 @@ public sealed class KubeletInstallerTests
         host.Install("uname", "echo etcd_1");
         Assert.Equal("NodeNameInvalid", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
         host.Uninstall("uname");
-        Assert.Equal("CgroupV1Refused", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
+        Assert.Equal("CgroupV1Unsupported", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
         Assert.Equal(before, host.Snapshot());
 
         await InstallAsync(host, new KubeletOptions(Setting: """{"failCgroupV1":false}"""));
@@ -354,7 +354,7 @@ public sealed class KubeletInstallerTests
 
     [Theory]
     [InlineData("v1.15.0", EtcdKubeletGeneration.Flags113, null, "KubeletFlagRemoved")]
-    [InlineData("v1.26.1", EtcdKubeletGeneration.ConfigFile, null, "KubeletFieldUnknown")]
+    [InlineData("v1.26.1", EtcdKubeletGeneration.ConfigFile, null, "KubeletFieldUnsupported")]
     [InlineData("v1.33.1", EtcdKubeletGeneration.Auto, "cgroupfs", "CgroupDriverMismatch")]
     public async Task What_cannot_work_is_refused_before_anything_is_touched(string version, EtcdKubeletGeneration generation, string? driver, string errorId)
     {

@@ -61,7 +61,7 @@ public sealed class HostLockTests
         await using (HostSession session = await host.OpenAsync(First))
         {
             await PlaceAsync(session, "/etc/a", "1");
-            await session.EndEarlierRunAsync(TestContext.Current.CancellationToken);
+            await session.CleanUpInterruptedRunAsync(TestContext.Current.CancellationToken);
         }
 
         Assert.Equal(before, host.Snapshot());
@@ -180,7 +180,7 @@ public sealed class HostLockTests
         await using HostSession second = await host.OpenAsync(Second, log: Log);
 
         await PlaceAsync(second, "/etc/a", "1");
-        await second.EndEarlierRunAsync(TestContext.Current.CancellationToken);
+        await second.CleanUpInterruptedRunAsync(TestContext.Current.CancellationToken);
 
         Assert.Contains("between two steps: ada@ws1", Assert.Single(_warnings), StringComparison.Ordinal);
         Assert.Empty(host.StagingDirectories);
@@ -268,7 +268,7 @@ public sealed class HostLockTests
                 wasCancelled = token.IsCancellationRequested;
             }
 
-            return FakeSshTransport.Framed(command, 0, HostLockScript.Begun + "\n", "");
+            return FakeSshTransport.Framed(command, 0, HostLockScript.StartMarker + "\n", "");
         });
         RemoteShell shell = new(transport, "infra0", new RemoteSudo(EtcdSudoMode.Auto, null));
         await using HostLock held = new(() => shell, TestHost.RunOf(First, new LockTimes(TimeSpan.FromMilliseconds(50), HangGuard.Limit)));
@@ -293,7 +293,7 @@ public sealed class HostLockTests
             refused += isWrong ? 1 : 0;
             return Task.FromResult(isWrong
                 ? new SshExecResult(1, null, default, "Sorry, try again.\n"u8.ToArray())
-                : FakeSshTransport.Framed(command, 0, HostLockScript.Begun + "\n", ""));
+                : FakeSshTransport.Framed(command, 0, HostLockScript.StartMarker + "\n", ""));
         });
         RemoteShell shell = new(transport, "infra0", new RemoteSudo(EtcdSudoMode.Auto, Secrets.Secure("changed meanwhile")));
         await using (HostLock held = new(() => shell, TestHost.RunOf(First, new LockTimes(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(3)))))
@@ -339,7 +339,7 @@ public sealed class HostLockTests
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(
             () => late.PlaceAsync(StepComparer.Compare([step], state), state, TestContext.Current.CancellationToken));
 
-        Assert.Equal("HostChangedMeanwhile", error.ErrorId);
+        Assert.Equal("HostChangedConcurrently", error.ErrorId);
         Assert.Equal("of the first", host.Read("/etc/a"));
     }
 
@@ -430,7 +430,7 @@ public sealed class HostLockTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PlaceAsync(host.Session, "/etc/a", "1"));
 
-        Assert.Equal("HostReadOnly", error.ErrorId);
+        Assert.Equal("HostFileSystemReadOnly", error.ErrorId);
         Assert.False(File.Exists(host["/etc/a"]));
     }
 
@@ -442,7 +442,7 @@ public sealed class HostLockTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PlaceAsync(host.Session, "/etc/a", "1"));
 
-        Assert.Equal(("RemoteToolMissing", $"flock (package util-linux) is not installed on {TestHost.HostName}."), (error.ErrorId, error.Message));
+        Assert.Equal(("RemoteToolNotFound", $"flock (package util-linux) is not installed on {TestHost.HostName}."), (error.ErrorId, error.Message));
     }
 
     [Fact]

@@ -125,7 +125,7 @@ public sealed class KubernetesReleasesTests
 
         Assert.All(
             Flags(EtcdManifest.Write(topology, topology.Members[0])),
-            flag => Assert.True(EtcdFlags.Find(flag)?.Holds(etcd), $"--{flag}, etcd {etcd}"));
+            flag => Assert.True(EtcdFlags.Find(flag)?.Includes(etcd), $"--{flag}, etcd {etcd}"));
     }
 
     [Theory]

@@ -59,7 +59,7 @@ public sealed class VersionGateTests
     {
         EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag, ExtraArgs = [new(flag, "x")] });
 
-        Assert.Equal("ExtraArgUnknownToEtcd", refusal.ErrorId);
+        Assert.Equal("ExtraArgUnsupported", refusal.ErrorId);
         Assert.Contains($"etcd {etcd} ", refusal.Message, StringComparison.Ordinal);
         Assert.Contains($"--{flag}, which etcd added in ", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(nearest, refusal.RecommendedAction, StringComparison.Ordinal);
@@ -84,7 +84,7 @@ public sealed class VersionGateTests
     {
         EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag, ExtraArgs = [new(name, value)] });
 
-        Assert.Equal("ExtraArgNamedTwice", refusal.ErrorId);
+        Assert.Equal("ExtraArgAliasConflict", refusal.ErrorId);
         Assert.Contains($"--{old} ", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(renamed, refusal.Message, StringComparison.Ordinal);
         Assert.Equal(old, refusal.Subject);
@@ -138,7 +138,7 @@ public sealed class VersionGateTests
     [InlineData("experimental-initial-corrupt-check", "3.6.99", true)]
     [InlineData("experimental-initial-corrupt-check", "3.7.0", false)]
     public void A_flag_that_came_with_a_patch_is_known_from_that_patch_of_each_minor(string flag, string etcd, bool holds) =>
-        Assert.Equal(holds, EtcdFlags.Find(flag)!.Holds(Version.Parse(etcd)));
+        Assert.Equal(holds, EtcdFlags.Find(flag)!.Includes(Version.Parse(etcd)));
 
     private static List<string> Warnings(EtcdTopology topology)
     {
@@ -156,7 +156,7 @@ public sealed class VersionGateTests
 
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyRules.Validate(topology));
 
-        Assert.Equal("ExtraArgUnknownToEtcd", error.ErrorId);
+        Assert.Equal("ExtraArgUnsupported", error.ErrorId);
         Assert.Contains("listen-metrics-urls", error.Message, StringComparison.Ordinal);
     }
 }

@@ -64,9 +64,9 @@ internal static class AnyTopology
         KubernetesRelease release = KubernetesReleases.Find(KubernetesVersion.Parse(version));
         int patch = KubernetesVersion.Parse(version).Patch;
         bool hasLists = api == KubeadmApiVersions.WithLists;
-        bool hasMetrics = EtcdFlags.Find("listen-metrics-urls")!.Holds(EtcdImage.VersionOf(release.EtcdTag(patch))!);
+        bool hasMetrics = EtcdFlags.Find("listen-metrics-urls")!.Includes(EtcdImage.VersionOf(release.EtcdTag(patch))!);
         Gen<EtcdKeyAlgorithm> algorithms = hasLists
-            ? Gen.Elements(Enum.GetValues<EtcdKeyAlgorithm>().Where(a => a != EtcdKeyAlgorithm.EcdsaP384 || release.KnowsEcdsaP384))
+            ? Gen.Elements(Enum.GetValues<EtcdKeyAlgorithm>().Where(a => a != EtcdKeyAlgorithm.EcdsaP384 || release.SupportsEcdsaP384))
             : Gen.Constant(EtcdKeyAlgorithm.Rsa2048);
         Gen<EtcdEnvironmentVariable> variable =
             from name in Gen.Elements("GOMAXPROCS", "_A", "a.b-c", "TRUE", "null")

@@ -27,9 +27,9 @@ public sealed class ExternalEndpointsTests
     {
         IReadOnlyList<EtcdExternalEndpoint> rows = Compare(endpoint);
 
-        Assert.Equal((endpoint, state, member), (rows[0].Endpoint, rows[0].State, rows[0].EndpointOf?.Name));
-        Assert.Equal(Cluster.Members.Select(m => m.Name).Where(m => m != member), rows.Skip(1).Select(r => r.EndpointOf!.Name));
-        Assert.All(rows.Skip(1), r => Assert.Equal((EtcdExternalState.Missing, r.EndpointOf!.ClientUrl(Cluster)), (r.State, r.Endpoint)));
+        Assert.Equal((endpoint, state, member), (rows[0].Endpoint, rows[0].State, rows[0].EndpointMember?.Name));
+        Assert.Equal(Cluster.Members.Select(m => m.Name).Where(m => m != member), rows.Skip(1).Select(r => r.EndpointMember!.Name));
+        Assert.All(rows.Skip(1), r => Assert.Equal((EtcdExternalState.Missing, r.EndpointMember!.ClientUrl(Cluster)), (r.State, r.Endpoint)));
     }
 
     private static IReadOnlyList<EtcdExternalEndpoint> Compare(params string[] endpoints) => ExternalEndpoints.Compare(

@@ -54,8 +54,8 @@ public sealed class KubeletFieldsTests
     [InlineData("kubelet: { containerRuntimeEndpoint: /run/a.sock }", "KubeletOptionInvalid")]
     [InlineData("kubelet: { settings: { address: 0.0.0.0 } }", "KubeletSettingReserved")]
     [InlineData("kubelet: { settings: { evictionHard: { a: null } } }", "KubeletSettingInvalid")]
-    [InlineData("kubelet: { settings: { maxPods: 0x10 } }", "TopologyFileTypeWrong")]
-    [InlineData("kubelet: { settings: [a] }", "TopologyFileTypeWrong")]
+    [InlineData("kubelet: { settings: { maxPods: 0x10 } }", "TopologyFileTypeMismatch")]
+    [InlineData("kubelet: { settings: [a] }", "TopologyFileTypeMismatch")]
     [InlineData("kubelet: { settings: { a: 1, a: 2 } }", "TopologyFileFieldDuplicate")]
     public void An_invalid_value_is_refused(string yaml, string errorId)
         => Assert.Equal(errorId, Assert.ThrowsAny<EtcdHaException>(() => Read(yaml)).ErrorId);

@@ -32,7 +32,7 @@ public sealed class TopologyEditsTests
         }
         else
         {
-            Assert.Equal("CipherSuitesWithoutKey", Assert.Throws<EtcdTopologyException>(() => limited.WithKeyAlgorithm(algorithm)).ErrorId);
+            Assert.Equal("CipherSuitesIncompatible", Assert.Throws<EtcdTopologyException>(() => limited.WithKeyAlgorithm(algorithm)).ErrorId);
         }
     }
 }

@@ -105,29 +105,29 @@ public sealed class TopologyFileTests
     [InlineData(Head + "dataDir: /a\ndataDir: /b\n" + Members, "TopologyFileFieldDuplicate", 5, 1, "'dataDir'")]
     [InlineData(Head + "members:\n- name: a\n", "TopologyFileFieldMissing", 5, 3, "'address'")]
     [InlineData("apiVersion: etcdha/v1\nkind: EtcdTopology\n" + Members, "TopologyFileFieldMissing", 1, 1, "'kubernetesVersion'")]
-    [InlineData("apiVersion: etcdha/v2\nkind: EtcdTopology\n", "TopologyFileKind", 1, 1, "etcdha/v1")]
-    [InlineData("kind: EtcdTopology\n", "TopologyFileKind", 1, 1, "etcdha/v1")]
-    [InlineData(Head + "clientPort: \"2379\"\n" + Members, "TopologyFileTypeWrong", 4, 13, "must be an integer, not the string '2379'")]
-    [InlineData(Head + "clientPort: 99999999999\n" + Members, "TopologyFileTypeWrong", 4, 13, "99999999999")]
-    [InlineData(Head + "imageTag: 3.6\n" + Members, "TopologyFileTypeWrong", 4, 11, "must be a string, not 3.6")]
-    [InlineData(Head + "imageTag:\n" + Members, "TopologyFileTypeWrong", 4, 10, "an empty value")]
-    [InlineData(Head + "extraArgs:\n- name: a\n  value: []\n" + Members, "TopologyFileTypeWrong", 6, 10, "must be a string, not a list")]
-    [InlineData(Head + "extraArgs: 5\n" + Members, "TopologyFileTypeWrong", 4, 12, "must be a list, not 5")]
-    [InlineData(Head + "serverCertSANs: a\n" + Members, "TopologyFileTypeWrong", 4, 17, "must be a list of strings")]
-    [InlineData(Head + "members: infra0\n", "TopologyFileTypeWrong", 4, 10, "must be a list")]
-    [InlineData(Head + "members:\n- infra0\n", "TopologyFileTypeWrong", 5, 3, "must be a mapping of fields")]
-    [InlineData("- a\n", "TopologyFileTypeWrong", 1, 1, "must be a mapping of fields")]
-    [InlineData(Head + "initialClusterToken: a\ninitialClusterTokenGenerated: yes\n" + Members, "TopologyFileTypeWrong", 5, 31, "true or false")]
+    [InlineData("apiVersion: etcdha/v2\nkind: EtcdTopology\n", "TopologyFileKindInvalid", 1, 1, "etcdha/v1")]
+    [InlineData("kind: EtcdTopology\n", "TopologyFileKindInvalid", 1, 1, "etcdha/v1")]
+    [InlineData(Head + "clientPort: \"2379\"\n" + Members, "TopologyFileTypeMismatch", 4, 13, "must be an integer, not the string '2379'")]
+    [InlineData(Head + "clientPort: 99999999999\n" + Members, "TopologyFileTypeMismatch", 4, 13, "99999999999")]
+    [InlineData(Head + "imageTag: 3.6\n" + Members, "TopologyFileTypeMismatch", 4, 11, "must be a string, not 3.6")]
+    [InlineData(Head + "imageTag:\n" + Members, "TopologyFileTypeMismatch", 4, 10, "an empty value")]
+    [InlineData(Head + "extraArgs:\n- name: a\n  value: []\n" + Members, "TopologyFileTypeMismatch", 6, 10, "must be a string, not a list")]
+    [InlineData(Head + "extraArgs: 5\n" + Members, "TopologyFileTypeMismatch", 4, 12, "must be a list, not 5")]
+    [InlineData(Head + "serverCertSANs: a\n" + Members, "TopologyFileTypeMismatch", 4, 17, "must be a list of strings")]
+    [InlineData(Head + "members: infra0\n", "TopologyFileTypeMismatch", 4, 10, "must be a list")]
+    [InlineData(Head + "members:\n- infra0\n", "TopologyFileTypeMismatch", 5, 3, "must be a mapping of fields")]
+    [InlineData("- a\n", "TopologyFileTypeMismatch", 1, 1, "must be a mapping of fields")]
+    [InlineData(Head + "initialClusterToken: a\ninitialClusterTokenGenerated: yes\n" + Members, "TopologyFileTypeMismatch", 5, 31, "true or false")]
     [InlineData(Head + "certificateValidityPeriod: 1y\n" + Members, "TopologyFileValueInvalid", 4, 28, "'1y'")]
     [InlineData(Head + "encryptionAlgorithm: ED25519\n" + Members, "TopologyFileValueInvalid", 4, 22, "'ED25519'")]
     [InlineData(Head + "ssh:\n  hostKeyPolicy: accept-new\n" + Members, "TopologyFileValueInvalid", 5, 18, "'accept-new'")]
     [InlineData(Head + Members + "  ssh: \"a b\"\n", "TopologyFileValueInvalid", 7, 8, "'a b'")]
-    [InlineData(Head + "dataDir: [\n", "TopologyFileSyntax", 5, 1, "not valid YAML")]
-    [InlineData(Head + "ssh:\n\tuser: ubuntu\n", "TopologyFileSyntax", 5, 1, "tab as indentation")]
-    [InlineData(Head + "dataDir: &x /data\n" + Members, "TopologyFileSyntax", 4, 10, "anchor")]
-    [InlineData(Head + "dataDir: !!str /data\n" + Members, "TopologyFileSyntax", 4, 10, "tag")]
-    [InlineData(Head + Members + "---\na: b\n", "TopologyFileSyntax", 7, 1, "second document")]
-    [InlineData("", "TopologyFileSyntax", 1, 1, "empty")]
+    [InlineData(Head + "dataDir: [\n", "TopologyFileSyntaxInvalid", 5, 1, "not valid YAML")]
+    [InlineData(Head + "ssh:\n\tuser: ubuntu\n", "TopologyFileSyntaxInvalid", 5, 1, "tab as indentation")]
+    [InlineData(Head + "dataDir: &x /data\n" + Members, "TopologyFileSyntaxInvalid", 4, 10, "anchor")]
+    [InlineData(Head + "dataDir: !!str /data\n" + Members, "TopologyFileSyntaxInvalid", 4, 10, "tag")]
+    [InlineData(Head + Members + "---\na: b\n", "TopologyFileSyntaxInvalid", 7, 1, "second document")]
+    [InlineData("", "TopologyFileSyntaxInvalid", 1, 1, "empty")]
     public void An_error_names_file_line_and_column(string yaml, string errorId, int line, int column, string contains)
     {
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyFile.Read(yaml, "cluster.yaml"));
@@ -150,7 +150,7 @@ public sealed class TopologyFileTests
     {
         string yaml = new('[', 5000);
 
-        Assert.Equal("TopologyFileSyntax", Assert.Throws<EtcdTopologyException>(() => TopologyFile.Read(yaml, "f")).ErrorId);
+        Assert.Equal("TopologyFileSyntaxInvalid", Assert.Throws<EtcdTopologyException>(() => TopologyFile.Read(yaml, "f")).ErrorId);
     }
 
     [Fact]
@@ -206,7 +206,7 @@ public sealed class TopologyFileTests
     }
 
     [Theory]
-    [InlineData("  jumpHost: bastion\n", "TopologyFileTypeWrong", 13)]
+    [InlineData("  jumpHost: bastion\n", "TopologyFileTypeMismatch", 13)]
     [InlineData("  jumpHost: [a b]\n", "TopologyFileValueInvalid", 14)]
     [InlineData("  jumpHost: [{user: a}]\n", "TopologyFileFieldMissing", 14)]
     [InlineData("  sudoMode: sudo\n", "TopologyFileValueInvalid", 13)]
@@ -250,8 +250,8 @@ public sealed class TopologyFileTests
     }
 
     [Theory]
-    [InlineData("secretKeyRef: {name: s, key: k}", "EnvironmentSourceRefused")]
-    [InlineData("resourceFieldRef: {resource: limits.cpu}", "EnvironmentSourceRefused")]
+    [InlineData("secretKeyRef: {name: s, key: k}", "ExtraEnvSourceUnsupported")]
+    [InlineData("resourceFieldRef: {resource: limits.cpu}", "ExtraEnvSourceUnsupported")]
     [InlineData("fieldRef: {fieldpath: status.podIP}", "TopologyFileFieldUnknown")]
     [InlineData("fieldRef: {apiVersion: v2, fieldPath: status.podIP}", "TopologyFileValueInvalid")]
     [InlineData("fieldRef: {fieldPath: ''}", "TopologyFileFieldMissing")]
@@ -403,7 +403,7 @@ public sealed class TopologyFileTests
             from ports in Gen.Elements((2379, 2380, 2381), (1, 65535, 0))
             from algorithm in Gen.Elements(Enum.GetValues<EtcdKeyAlgorithm>())
             from leaf in time
-            from authority in time
+            from ca in time
             from token in Gen.Elements(null, "abc", "true", "1", "a: b")
             from generated in Gen.Elements(true, false)
             from arguments in pairs
@@ -426,7 +426,7 @@ public sealed class TopologyFileTests
                 MetricsPort = ports.Item3,
                 KeyAlgorithm = algorithm,
                 CertificateValidity = leaf ?? TimeSpan.FromHours(8760),
-                CaCertificateValidity = authority ?? TimeSpan.FromHours(87600),
+                CaCertificateValidity = ca ?? TimeSpan.FromHours(87600),
                 InitialClusterToken = token,
                 IsTokenGenerated = generated,
                 ExtraArgs = arguments,

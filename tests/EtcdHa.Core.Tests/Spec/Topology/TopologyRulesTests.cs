@@ -134,7 +134,7 @@ public sealed class TopologyRulesTests
     [InlineData("http://10.0.0.6:2379", "PortDuplicate")]
     [InlineData("http://127.0.0.1:2381,http://0.0.0.0:2380", "PortDuplicate")]
     [InlineData("http://0.0.0.0:2381,http://127.0.0.1:2381", "PortDuplicate")]
-    [InlineData("http://127.0.0.1:2381,http://10.0.0.6:2381", "ExtraArgOwned")]
+    [InlineData("http://127.0.0.1:2381,http://10.0.0.6:2381", "ExtraArgConflict")]
     [InlineData("http://127.0.0.1:2381, http://127.0.0.1:2381,http://127.0.0.2:2381", null)]
     [InlineData("http://127.0.0.1:2379", null)]
     [InlineData("http://0.0.0.0:2381", null)]
@@ -155,15 +155,15 @@ public sealed class TopologyRulesTests
     [InlineData("stable-1", "KubernetesVersionInvalid")]
     [InlineData("v1.36.0-rc.1", "KubernetesVersionInvalid")]
     [InlineData("v1.036.0", "KubernetesVersionInvalid")]
-    [InlineData("v1.38.0", "KubernetesVersionUnknown")]
-    [InlineData("v1.12.10", "KubernetesVersionUnknown")]
-    [InlineData("v2.36.0", "KubernetesVersionUnknown")]
+    [InlineData("v1.38.0", "KubernetesVersionUnsupported")]
+    [InlineData("v1.12.10", "KubernetesVersionUnsupported")]
+    [InlineData("v2.36.0", "KubernetesVersionUnsupported")]
     public void A_version_that_is_not_known_exactly_is_refused(string version, string errorId) =>
         Refused(t => t with { KubernetesVersion = version }, errorId);
 
     [Fact]
     public void An_unknown_version_lists_the_known_ones() =>
-        Assert.Contains("1.31, 1.32, 1.33, 1.34, 1.35, 1.36", Refused(t => t with { KubernetesVersion = "v1.99.0" }, "KubernetesVersionUnknown").RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains("1.31, 1.32, 1.33, 1.34, 1.35, 1.36", Refused(t => t with { KubernetesVersion = "v1.99.0" }, "KubernetesVersionUnsupported").RecommendedAction, StringComparison.Ordinal);
 
     [Fact]
     public void A_minor_newer_than_any_known_is_like_the_newest_where_its_image_is_named()
@@ -215,7 +215,7 @@ public sealed class TopologyRulesTests
         ];
         Assert.All(changes, change =>
         {
-            EtcdTopologyException error = Refused(t => change(t with { KubeadmApiVersion = "v1beta3" }), "KubeadmApiVersionCannotSay");
+            EtcdTopologyException error = Refused(t => change(t with { KubeadmApiVersion = "v1beta3" }), "KubeadmApiFieldUnsupported");
             Assert.Contains("v1beta4", error.RecommendedAction, StringComparison.Ordinal);
             Accepted(t => change(t with { KubeadmApiVersion = "v1beta4" }));
         });
@@ -330,15 +330,15 @@ public sealed class TopologyRulesTests
     [InlineData("log-level", "a\u007Fb", "ExtraArgInvalid")]
     [InlineData("log-level", "a\u0085b", "ExtraArgInvalid")]
     [InlineData("log-level", "a\uFFFEb", "ExtraArgInvalid")]
-    [InlineData("name", "other", "ExtraArgOwned")]
-    [InlineData("data-dir", "/data", "ExtraArgOwned")]
-    [InlineData("initial-cluster", "x", "ExtraArgOwned")]
-    [InlineData("initial-cluster-token", "x", "ExtraArgOwned")]
-    [InlineData("listen-client-urls", "https://0.0.0.0:2379", "ExtraArgOwned")]
-    [InlineData("peer-key-file", "/x", "ExtraArgOwned")]
-    [InlineData("client-cert-auth", "false", "ExtraArgOwned")]
-    [InlineData("config-file", "/etc/etcd.yaml", "ExtraArgOwned")]
-    [InlineData("force-new-cluster", "true", "ExtraArgOwned")]
+    [InlineData("name", "other", "ExtraArgConflict")]
+    [InlineData("data-dir", "/data", "ExtraArgConflict")]
+    [InlineData("initial-cluster", "x", "ExtraArgConflict")]
+    [InlineData("initial-cluster-token", "x", "ExtraArgConflict")]
+    [InlineData("listen-client-urls", "https://0.0.0.0:2379", "ExtraArgConflict")]
+    [InlineData("peer-key-file", "/x", "ExtraArgConflict")]
+    [InlineData("client-cert-auth", "false", "ExtraArgConflict")]
+    [InlineData("config-file", "/etc/etcd.yaml", "ExtraArgConflict")]
+    [InlineData("force-new-cluster", "true", "ExtraArgConflict")]
     [InlineData("wal-dir", "/fast/wal", "ExtraArgPathNotMounted")]
     [InlineData("wal-dir", "/var/lib/etcd/../wal", "ExtraArgPathNotMounted")]
     [InlineData("client-crl-file", "/etc/crl.pem", "ExtraArgPathNotMounted")]
@@ -357,7 +357,7 @@ public sealed class TopologyRulesTests
     {
         Accepted(t => t with { ExtraArgs = [new("quota-backend-bytes", "8589934592"), new("wal-dir", "/var/lib/etcd/wal"), new("dup", "b"), new("dup", "")] });
         Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "http://0.0.0.0:2381")] });
-        Refused(t => t with { MetricsPort = 2391, ExtraArgs = [new("listen-metrics-urls", "http://0.0.0.0:2381")] }, "ExtraArgOwned");
+        Refused(t => t with { MetricsPort = 2391, ExtraArgs = [new("listen-metrics-urls", "http://0.0.0.0:2381")] }, "ExtraArgConflict");
         Assert.Contains(Accepted(t => t with { ExtraArgs = [new("listen-metrics-urls", "https://[::]:2399")] }), w => w.Contains("probes", StringComparison.Ordinal));
     }
 
@@ -437,10 +437,10 @@ public sealed class TopologyRulesTests
     [Theory]
     [InlineData("PortDuplicate", "listen-metrics-urls", "http://10.0.0.6:2379")]
     [InlineData("PortDuplicate", "listen-client-http-urls", "http://127.0.0.1:2381")]
-    [InlineData("ExtraArgOwned", "name", "other")]
+    [InlineData("ExtraArgConflict", "name", "other")]
     [InlineData("ExtraArgInvalid", "a b", "1")]
     [InlineData("ExtraArgPathNotMounted", "wal-dir", "/fast/wal")]
-    [InlineData("ExtraArgUnknownToEtcd", "enable-v2", "true")]
+    [InlineData("ExtraArgUnsupported", "enable-v2", "true")]
     public void B12_A_members_own_argument_keeps_the_rules_of_all_and_the_error_names_the_member(string errorId, string name, string value)
     {
         EtcdTopologyException error = Refused(t => t with { Members = [t.Members[0] with { ExtraArgs = [new(name, value)] }, .. t.Members.Skip(1)] }, errorId);
@@ -455,9 +455,9 @@ public sealed class TopologyRulesTests
         EtcdMember member = new("infra0", "10.0.0.6") { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381,http://10.0.0.6:2381")] };
         Assert.Empty(Accepted(With(member)));
         Assert.Empty(Accepted(t => With(member)(t) with { MetricsPort = 2391 }));
-        Refused(With(member with { MetricsPort = 2391 }), "ExtraArgOwned");
+        Refused(With(member with { MetricsPort = 2391 }), "ExtraArgConflict");
         Refused(t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("ETCD_LOG_LEVEL", "debug")] })(t) with { ExtraArgs = [new("log-level", "info")] }, "ExtraEnvShadowed");
-        Refused(t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("A", "1")] })(t) with { KubeadmApiVersion = "v1beta3" }, "KubeadmApiVersionCannotSay");
+        Refused(t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("A", "1")] })(t) with { KubeadmApiVersion = "v1beta3" }, "KubeadmApiFieldUnsupported");
         Assert.Equal(
             ["infra0: heartbeat-interval=fast: etcd requires an integer of at least 1. Specify bytes or milliseconds without a unit.", "heartbeat-interval is not the same on all members. Different values can disrupt leader elections."],
             Accepted(With(new("infra0", "10.0.0.6") { ExtraArgs = [new("heartbeat-interval", "fast")] })));

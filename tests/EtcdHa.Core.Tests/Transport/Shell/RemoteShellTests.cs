@@ -372,7 +372,7 @@ public sealed class RemoteShellTests
         EtcdSudoException error = await Assert.ThrowsAsync<EtcdSudoException>(() => transport.Shell().RunAsync(
             new RemoteScript("try", "true") { AsRoot = true }, TestContext.Current.CancellationToken));
 
-        Assert.Equal("SudoMissing", error.ErrorId);
+        Assert.Equal("SudoNotFound", error.ErrorId);
     }
 
     [Integration]
@@ -418,7 +418,7 @@ public sealed class RemoteShellTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => transport.Shell().RunAsync(new RemoteScript("try", "true"), TestContext.Current.CancellationToken));
 
-        Assert.Equal("RemoteToolMissing", error.ErrorId);
+        Assert.Equal("RemoteToolNotFound", error.ErrorId);
         Assert.Contains("base64", error.Message, StringComparison.Ordinal);
     }
 

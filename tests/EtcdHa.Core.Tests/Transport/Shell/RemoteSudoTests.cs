@@ -80,7 +80,7 @@ public sealed class RemoteSudoTests
         EtcdSudoException error = await Assert.ThrowsAsync<EtcdSudoException>(() => Shell(transport).RunAsync(
             new RemoteScript("try", $"echo ran > {PosixShell.Quote(trace)}") { AsRoot = true, Inputs = [new byte[100]] }, TestContext.Current.CancellationToken));
 
-        Assert.Equal("SudoPasswordWrong", error.ErrorId);
+        Assert.Equal("SudoPasswordIncorrect", error.ErrorId);
         Assert.DoesNotContain("s3cret", error.ToString(), StringComparison.Ordinal);
         Assert.Equal([Password], Asked(transport));
         Assert.False(File.Exists(trace));
@@ -133,10 +133,10 @@ public sealed class RemoteSudoTests
     [InlineData("operator is not in the sudoers file.", "SudoNotAllowed")]
     [InlineData("Sorry, user operator is not allowed to execute '/usr/bin/env LC_ALL=C sh' as root on infra0.", "SudoNotAllowed")]
     [InlineData("sudo: I'm sorry operator. I'm afraid I can't do that", "SudoNotAllowed")]
-    [InlineData("sudo: Account or password is expired, reset your password and try again", "SudoAccountRefused")]
-    [InlineData("sudo: Account expired or PAM config lacks an \"account\" section for sudo, contact your system administrator", "SudoAccountRefused")]
-    [InlineData("sudo: account validation failure, is your account locked?", "SudoAccountRefused")]
-    [InlineData("The account is locked due to 3 failed logins.\nSorry, try again.", "SudoAccountRefused")]
+    [InlineData("sudo: Account or password is expired, reset your password and try again", "SudoAccountRejected")]
+    [InlineData("sudo: Account expired or PAM config lacks an \"account\" section for sudo, contact your system administrator", "SudoAccountRejected")]
+    [InlineData("sudo: account validation failure, is your account locked?", "SudoAccountRejected")]
+    [InlineData("The account is locked due to 3 failed logins.\nSorry, try again.", "SudoAccountRejected")]
     [InlineData("sudo: sorry, you must have a tty to run sudo", "SudoTerminalRequired")]
     [InlineData("sudo: PAM error: System error", "SudoFailed")]
     public async Task What_sudo_refuses_after_the_password_is_told_apart(string said, string errorId)
@@ -167,7 +167,7 @@ public sealed class RemoteSudoTests
     [Integration]
     [Theory]
     [InlineData(EtcdSudoMode.NonInteractive, "SudoPasswordRequired")]
-    [InlineData(EtcdSudoMode.None, "SudoNotUsed")]
+    [InlineData(EtcdSudoMode.None, "SudoDisabled")]
     public async Task Modes_that_give_no_password_give_none(EtcdSudoMode mode, string errorId)
     {
         await using LocalShellTransport transport = Host(Sudo, "/usr/bin/dash", "/usr/bin/dash");

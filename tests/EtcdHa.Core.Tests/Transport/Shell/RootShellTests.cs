@@ -127,12 +127,12 @@ public sealed class RootShellTests
     public async Task A_turn_ends_when_both_streams_have_said_the_last_word_however_it_is_cut()
     {
         SshDialogue dialogue = new();
-        Task answered = dialogue.Ask(default, "over"u8.ToArray())!;
-        dialogue.Hear("over, and noise"u8, isError: false);
-        dialogue.Hear("late ov"u8, isError: true);
+        Task answered = dialogue.Send(default, "over"u8.ToArray())!;
+        dialogue.Receive("over, and noise"u8, isError: false);
+        dialogue.Receive("late ov"u8, isError: true);
         Assert.NotSame(answered, await Task.WhenAny(answered, Task.Delay(50, Token)));
 
-        dialogue.Hear("er"u8, isError: true);
+        dialogue.Receive("er"u8, isError: true);
 
         await answered.Guarded();
     }

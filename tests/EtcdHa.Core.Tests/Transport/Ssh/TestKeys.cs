@@ -34,9 +34,9 @@ internal static class TestKeys
         File.AppendAllText(sshd.PathOf("authorized_keys"), File.ReadAllText(publicKeyPath).TrimEnd() + "\n");
 
     /// <summary>Signs a key: makes <c>&lt;key&gt;-cert.pub</c> beside it.</summary>
-    public static string Sign(TestSshd sshd, string authority, string key, params string[] options)
+    public static string Sign(TestSshd sshd, string ca, string key, params string[] options)
     {
-        TestSshd.Run(Keygen, ["-q", "-s", authority, "-I", "test", .. options, key + ".pub"]);
+        TestSshd.Run(Keygen, ["-q", "-s", ca, "-I", "test", .. options, key + ".pub"]);
         string certificate = key + "-cert.pub";
         Assert.True(File.Exists(certificate), "ssh-keygen made no certificate");
         return certificate;
@@ -56,7 +56,7 @@ internal sealed class TestPrompt(params string?[] answers) : ISshSecretPrompt
 
     public List<(string Path, bool IsRepeated)> Questions { get; } = [];
 
-    public async Task<SecureString?> AskPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken)
+    public async Task<SecureString?> PromptForPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken)
     {
         // A user takes a while; meanwhile the other hosts come to the same question.
         await Task.Delay(50, cancellationToken);

@@ -20,7 +20,7 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     [InlineData("Test-EtcdSnapshot *.db | Test-EtcdSnapshot")]
     public void Each_file_is_a_row_that_says_what_it_is_worth(string script)
         => Assert.Equal(
-            [("copied.db", EtcdSnapshotIntegrity.Unsealed), ("good.db", EtcdSnapshotIntegrity.Verified), ("text.db", EtcdSnapshotIntegrity.Invalid)],
+            [("copied.db", EtcdSnapshotIntegrity.NoChecksum), ("good.db", EtcdSnapshotIntegrity.Verified), ("text.db", EtcdSnapshotIntegrity.Invalid)],
             All<EtcdSnapshot>(script).Select(s => (Path.GetFileName(s.Path), s.Integrity)).Order());
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     [Fact]
     public void Boot_needs_a_cluster_and_one_of_its_members()
     {
-        Refusal("Test-EtcdSnapshot good.db -Boot", "BootWithoutLive", "TestEtcdSnapshot");
+        Refusal("Test-EtcdSnapshot good.db -Boot", "BootRequiresTopology", "TestEtcdSnapshot");
         Refusal($"Test-EtcdSnapshot good.db -Boot -Topology ({Topology}) -Member infra7", "MemberNotFound", "TestEtcdSnapshot");
     }
 
@@ -42,7 +42,7 @@ public sealed class TestEtcdSnapshotTests : CommandTest
     public void A_file_that_cannot_be_read_is_an_error_and_the_others_are_told()
     {
         Directory.CreateDirectory(Folder["folder.db"]);
-        Refusal("Test-EtcdSnapshot folder.db", "EtcdSnapshotUnreadable", "TestEtcdSnapshot");
+        Refusal("Test-EtcdSnapshot folder.db", "SnapshotUnreadable", "TestEtcdSnapshot");
         Assert.Single(Session.Invoke("Test-EtcdSnapshot missing.db, good.db").Output);
     }
 }

@@ -22,7 +22,7 @@ public sealed class ExternalAuthorityTests : CommandTest
     {
         Run("$topology = " + Topology + "; $null = $topology | New-EtcdCertificateRequest");
         Folder.Write("etcd-staging/infra1/pki/etcd/peer.csr", "x");
-        ErrorRecord error = Refusal("$null = $topology | New-EtcdCertificateRequest", "CertificateRequestsWrong", "NewEtcdCertificateRequest");
+        ErrorRecord error = Refusal("$null = $topology | New-EtcdCertificateRequest", "CertificateRequestsInvalid", "NewEtcdCertificateRequest");
         Assert.Contains("etcd/peer.csr: no certificate request in PEM format", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Equal(EtcdChange.Updated, Assert.Single(All<EtcdCertificateRequest>("$topology | New-EtcdCertificateRequest -Reissue"), r => r.Status != EtcdChange.Unchanged).Status);
     }
@@ -64,7 +64,7 @@ public sealed class ExternalAuthorityTests : CommandTest
         Sign();
         File.Copy(Folder["theirs/pki/etcd/ca.crt"], Folder["signed/infra0-etcd-peer.pem"], overwrite: true);
         ScriptResult result = Session.Invoke("$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./signed/* -WarningAction Ignore");
-        Assert.Equal("CertificateNotRequested,EtcdHa.Commands.ImportEtcdCertificateCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
+        Assert.Equal("CertificateRequestNotFound,EtcdHa.Commands.ImportEtcdCertificateCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
         Assert.Equal(["infra1", "infra2"], result.Output.Select(o => o.BaseObject).OfType<EtcdCertificateSet>().Select(s => s.Member.Name));
         Assert.Equal(3, result.Output.Select(o => o.BaseObject).OfType<EtcdMemberCertificate>().Count());
     }

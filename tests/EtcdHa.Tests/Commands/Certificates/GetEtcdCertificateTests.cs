@@ -20,7 +20,7 @@ public sealed class GetEtcdCertificateTests : CommandTest
         Assert.Equal(2, result.Errors.Count);
         Assert.All(result.Errors, error => Assert.IsAssignableFrom<EtcdSshException>(error.Exception));
 
-        EtcdFoundCertificate[] rows = [.. result.As<EtcdFoundCertificate>()];
+        EtcdCertificateStatus[] rows = [.. result.As<EtcdCertificateStatus>()];
         Assert.Equal(4 + 8 + 1, rows.Length);
         Assert.All(rows[..4], row => Assert.Equal((EtcdCertificateState.NotServed, EtcdCertificateSource.Served), (row.State, row.Source)));
         Assert.All(rows[4..12], row => Assert.Equal((EtcdCertificateState.Expiring, 9), (row.State, row.DaysLeft)));

@@ -28,7 +28,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
 
     [Theory]
     [InlineData(null, "StagingFileMissing", "apiserver-etcd-client.key")]
-    [InlineData("etcd/peer.key", "ClientFilesWrong", "the key belongs to another certificate")]
+    [InlineData("etcd/peer.key", "ClientFilesInvalid", "the key belongs to another certificate")]
     public void Files_that_would_not_work_are_refused_once_and_before_a_host_is_reached(string? key, string errorId, string named)
     {
         Run(Stage);
@@ -51,7 +51,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
 
     [Fact]
     public void A_client_of_the_staging_folder_and_a_certificate_file_contradict_each_other() =>
-        Refusal(Stage + "$topology | Test-EtcdClusterHealth -Client ApiServer -CertificatePath ./x.crt -KeyPath ./x.key", "HealthClientContradiction", "TestEtcdClusterHealth");
+        Refusal(Stage + "$topology | Test-EtcdClusterHealth -Client ApiServer -CertificatePath ./x.crt -KeyPath ./x.key", "ClientParameterConflict", "TestEtcdClusterHealth");
 
     [Fact]
     public void As_the_API_servers_client_its_own_certificate_is_needed()

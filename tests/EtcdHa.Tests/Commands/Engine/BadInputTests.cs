@@ -25,19 +25,19 @@ public sealed class BadInputTests : CommandTest
     [InlineData("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra0 10.0.0.7)", "", "MemberNameDuplicate", "infra0")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra1 10.0.0.6)", "", "MemberAddressDuplicate", "10.0.0.6")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6), (New-EtcdMember infra1 fd00::7)", "", "MemberAddressFamilyMixed", "fd00::7")]
-    [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-KubernetesVersion v1.99.0", "KubernetesVersionUnknown", "1.99.0")]
+    [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-KubernetesVersion v1.99.0", "KubernetesVersionUnsupported", "1.99.0")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-KubernetesVersion latest", "KubernetesVersionInvalid", "latest")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-ClientPort 2380", "PortDuplicate", "2380")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-DataDirectory etcd", "PathNotAbsolute", "etcd")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-InitialClusterToken 'a b'", "InitialClusterTokenInvalid", "a b")]
-    [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-ExtraArg name=x", "ExtraArgOwned", "name")]
+    [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-ExtraArg name=x", "ExtraArgConflict", "name")]
     [InlineData("(New-EtcdMember infra0 10.0.0.6)", "-IdentityFile Env:/x", "PathNotFileSystem", "Env:/x")]
     [InlineData("@()", "", "TopologyHasNoMembers", "no members")]
     public void Fault28_A_cluster_that_cannot_work_is_refused_before_anything_is_made(string members, string arguments, string errorId, string named) =>
         Expect($"{members} | New-EtcdTopology {arguments}", errorId, "NewEtcdTopology", named);
 
     [Theory]
-    [InlineData("Uninstall-EtcdMember", "MemberNotNamed", "UninstallEtcdMember", "infra0")]
+    [InlineData("Uninstall-EtcdMember", "MemberRequired", "UninstallEtcdMember", "infra0")]
     public void A_removal_that_does_not_say_what_it_means_is_refused_before_a_host_is_connected_to(string command, string errorId, string cmdlet, string named) =>
         Expect(
             $"(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | {command} -Confirm:$false", errorId, cmdlet, named);
@@ -45,7 +45,7 @@ public sealed class BadInputTests : CommandTest
     [Fact]
     public void Fault57_Two_members_are_not_moved_by_one_command() => Expect(
         "(New-EtcdMember infra0 192.0.2.6 -SshTarget 127.0.0.1:1), (New-EtcdMember infra1 192.0.2.7 -SshTarget 127.0.0.1:2) | New-EtcdTopology -WarningAction Ignore | Set-EtcdMember -Address 192.0.2.9 -Confirm:$false",
-        "MembersOneAtATime", "SetEtcdMember", "infra0, infra1");
+        "SingleMemberRequired", "SetEtcdMember", "infra0, infra1");
 
     [Fact]
     public void An_even_number_of_members_is_a_warning()
@@ -79,22 +79,22 @@ public sealed class BadInputTests : CommandTest
     [Fact]
     public void A_certificate_that_is_not_a_CA_is_refused()
     {
-        Make(isAuthority: false, DateTimeOffset.UtcNow.AddDays(1));
-        ErrorRecord error = Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateNotCA", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
+        Make(isCa: false, DateTimeOffset.UtcNow.AddDays(1));
+        ErrorRecord error = Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateNotCa", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
         Assert.Equal(ErrorCategory.InvalidData, error.CategoryInfo.Category);
     }
 
     [Fact]
     public void Fault13_A_CA_that_is_not_valid_any_more_is_refused()
     {
-        Make(isAuthority: true, DateTimeOffset.UtcNow.AddMinutes(-1));
+        Make(isCa: true, DateTimeOffset.UtcNow.AddMinutes(-1));
         Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateExpired", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
     }
 
     [Fact]
     public void A_key_that_is_another_certificates_is_refused()
     {
-        Make(isAuthority: true, DateTimeOffset.UtcNow.AddDays(1));
+        Make(isCa: true, DateTimeOffset.UtcNow.AddDays(1));
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         Folder.Write("ca.key", other.ExportPkcs8PrivateKeyPem());
         Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateKeyMismatch", "ImportEtcdCertificateAuthority", Folder["ca.crt"]);
@@ -113,8 +113,8 @@ public sealed class BadInputTests : CommandTest
     public void Another_authority_than_the_staging_folders_is_refused_without_ReplaceCa()
     {
         Run(Stage);
-        Make(isAuthority: true, DateTimeOffset.UtcNow.AddDays(1));
-        Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CertificateAuthorityExists", "ImportEtcdCertificateAuthority", "ca.crt");
+        Make(isCa: true, DateTimeOffset.UtcNow.AddDays(1));
+        Expect("Import-EtcdCertificateAuthority ./ca.crt ./ca.key", "CaAlreadyExists", "ImportEtcdCertificateAuthority", "ca.crt");
         Assert.Equal(EtcdChange.Updated, One<EtcdCertificateAuthority>("Import-EtcdCertificateAuthority ./ca.crt ./ca.key -ReplaceCa").Status);
     }
 
@@ -133,7 +133,7 @@ public sealed class BadInputTests : CommandTest
     public void A_staging_folder_that_holds_something_else_is_refused_before_a_cluster_to_import_is_looked_for()
     {
         Folder.Write("etcd-staging/notes.txt", "");
-        Expect("Import-EtcdCluster ubuntu@192.0.2.6", "StagingFolderUsed", "ImportEtcdCluster", Folder["etcd-staging"]);
+        Expect("Import-EtcdCluster ubuntu@192.0.2.6", "StagingFolderNotEmpty", "ImportEtcdCluster", Folder["etcd-staging"]);
     }
 
     [Fact]
@@ -159,11 +159,11 @@ public sealed class BadInputTests : CommandTest
         return error;
     }
 
-    private void Make(bool isAuthority, DateTimeOffset notAfter)
+    private void Make(bool isCa, DateTimeOffset notAfter)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=mine", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isAuthority, false, 0, true));
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isCa, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.DigitalSignature, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-2), notAfter);

@@ -57,7 +57,7 @@ public sealed class PipelineContractTests : CommandTest
         nameof(EtcdKubeletService), nameof(EtcdHostImage), nameof(EtcdKubeadmConfig), nameof(EtcdCertificateSet), nameof(EtcdCertificateRequest),
         nameof(EtcdMemberCertificate), nameof(EtcdMemberFiles), nameof(EtcdFileCheck), nameof(EtcdHostCheck),
         nameof(EtcdStaticPod), nameof(EtcdEndpointHealth), nameof(EtcdStaticPodManifest), nameof(EtcdMemberIdentity), nameof(EtcdDifference), nameof(EtcdRunJournal),
-        nameof(EtcdFoundCertificate),
+        nameof(EtcdCertificateStatus),
     ];
 
     [Theory]
@@ -93,7 +93,7 @@ public sealed class PipelineContractTests : CommandTest
         {
             Topology = _topology,
             StagingPath = Folder["elsewhere"],
-            CertificateOf = _topology.Members[1],
+            SourceMember = _topology.Members[1],
             HostName = "h",
             CaFile = "/c",
             CertFile = "/c",
@@ -231,7 +231,7 @@ public sealed class PipelineContractTests : CommandTest
         nameof(EtcdRunJournal) => new EtcdRunJournal { Topology = topology, Member = member, StagingPath = staging, HostName = "h", RunId = "r", Owner = "o", ProcessId = 1, Command = "c", Cluster = "c", State = default, StartedAt = default, Steps = [] },
         nameof(EtcdEndpointHealth) => new EtcdEndpointHealth { Topology = topology, Member = member, StagingPath = staging, Endpoint = "e", Healthy = true, Took = default },
         nameof(EtcdDifference) => new EtcdDifference { Topology = topology, Member = member, StagingPath = staging, HostName = "h", Kind = default, Target = "/p", Expected = "a", Actual = "b" },
-        nameof(EtcdFoundCertificate) => new EtcdFoundCertificate { Topology = topology, Member = member, StagingPath = staging, Source = default, Name = "etcd/server", Path = "/p" },
+        nameof(EtcdCertificateStatus) => new EtcdCertificateStatus { Topology = topology, Member = member, StagingPath = staging, Source = default, Name = "etcd/server", Path = "/p" },
         _ => throw new ArgumentOutOfRangeException(nameof(type)),
     };
 

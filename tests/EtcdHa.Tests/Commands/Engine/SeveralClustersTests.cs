@@ -17,14 +17,14 @@ internal sealed class TestClusterWorkCommand : ClusterCommand
     {
         if (cluster.Members[0].Name == "broken")
         {
-            throw new EtcdTopologyException(EtcdError.MemberNotNamed, cluster.Topology) { Subject = cluster.Topology };
+            throw new EtcdTopologyException(EtcdError.MemberRequired, cluster.Topology) { Subject = cluster.Topology };
         }
 
         cluster.Pipeline.WriteObject(string.Join(',', cluster.Members));
         return Task.CompletedTask;
     }
 
-    private protected override object? Verdict(int failedClusters) => failedClusters;
+    private protected override object? FinalResult(int failedClusters) => failedClusters;
 }
 
 /// <summary>Several clusters in one pipeline, without a staging folder. No host can be reached.</summary>
@@ -44,7 +44,7 @@ public sealed class SeveralClustersTests() : CommandTest(typeof(TestClusterWorkC
         ScriptResult result = Session.Invoke(Two + "$one, (New-EtcdMember broken 192.0.2.9 | New-EtcdTopology), $two | Test-ClusterWork");
 
         Assert.Equal(["one0,one1,one2", "two0,two1,two2", "1"], result.Output.Select(o => o.ToString()));
-        Assert.Equal("MemberNotNamed", Assert.IsType<EtcdTopologyException>(Assert.Single(result.Errors).Exception).ErrorId);
+        Assert.Equal("MemberRequired", Assert.IsType<EtcdTopologyException>(Assert.Single(result.Errors).Exception).ErrorId);
     }
 
     [Theory]

@@ -105,7 +105,7 @@ public sealed class SurfaceTests : CommandTest
     [Theory]
     [InlineData("Update-EtcdCluster -Undo:$false", "UpgradeTargetMissing")]
     [InlineData("Register-EtcdBackupSchedule -Interval 5h", "BackupScheduleInvalid")]
-    [InlineData("Restore-EtcdCluster -FromMember infra0 -ClusterName infra0,infra1", "ClusterNameWrong")]
+    [InlineData("Restore-EtcdCluster -FromMember infra0 -ClusterName infra0,infra1", "ClusterNameMismatch")]
     public void A_bad_argument_is_a_typed_error(string call, string id)
         => Assert.Equal([id], Session.Invoke($"{WithoutSsh} | {call} -Confirm:$false").ErrorIds);
 
@@ -117,7 +117,7 @@ public sealed class SurfaceTests : CommandTest
         const string Restore = "Restore-EtcdCluster ./etcd.yaml -ClusterName infra0,infra1,infra2 -Confirm:$false";
 
         // The file is read, so the path was bound and the unquoted name was accepted.
-        Assert.Equal(["SnapshotNotFit"], Session.Invoke($"$backups[0] | {Restore}").ErrorIds);
+        Assert.Equal(["SnapshotRejected"], Session.Invoke($"$backups[0] | {Restore}").ErrorIds);
         Assert.Equal(["RestoreSourceAmbiguous"], Session.Invoke($"$backups | {Restore}").ErrorIds);
     }
 

@@ -39,7 +39,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
     public void The_old_pages_shape_is_written_on_request_and_refused_where_no_page_had_it()
     {
         Assert.DoesNotContain("InitConfiguration", One<string>($"({Page} -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -Member infra0 -ClusterConfigurationOnly).Content"), StringComparison.Ordinal);
-        Refusal($"{Page} | New-EtcdKubeadmConfig -StagingPath ./none -ClusterConfigurationOnly", "ClusterConfigurationOnlyRefused", "NewEtcdKubeadmConfig");
+        Refusal($"{Page} | New-EtcdKubeadmConfig -StagingPath ./none -ClusterConfigurationOnly", "ClusterConfigurationOnlyUnsupported", "NewEtcdKubeadmConfig");
         Assert.False(Directory.Exists(Folder["none"]));
     }
 
@@ -81,7 +81,7 @@ public sealed class KubeadmConfigCommandTests : CommandTest
         Assert.Equal(text, File.ReadAllText(Folder["kubeadm-config.yaml"]));
         Assert.Equal(EtcdChange.Created, One<EtcdExternalConfig>("$file").Status);
         Assert.Equal(EtcdChange.Unchanged, One<EtcdExternalConfig>("$topology | New-EtcdExternalConfig ./kubeadm-config.yaml").Status);
-        Refusal("$topology | New-EtcdExternalConfig ./kubeadm-config.yaml -ApiVersion v1beta3", "TopologyFileExists", "NewEtcdExternalConfig");
+        Refusal("$topology | New-EtcdExternalConfig ./kubeadm-config.yaml -ApiVersion v1beta3", "FileAlreadyExists", "NewEtcdExternalConfig");
         Assert.Equal(EtcdChange.Updated, One<EtcdExternalConfig>("$topology | New-EtcdExternalConfig ./kubeadm-config.yaml -ApiVersion v1beta3 -Force").Status);
     }
 
@@ -105,5 +105,5 @@ public sealed class KubeadmConfigCommandTests : CommandTest
 
     [Fact]
     public void An_external_config_of_an_older_control_plane_is_refused() =>
-        Refusal($"{Page} | New-EtcdExternalConfig -KubernetesVersion v1.20.2", "ExternalConfigApiVersion", "NewEtcdExternalConfig");
+        Refusal($"{Page} | New-EtcdExternalConfig -KubernetesVersion v1.20.2", "ExternalConfigApiVersionUnsupported", "NewEtcdExternalConfig");
 }

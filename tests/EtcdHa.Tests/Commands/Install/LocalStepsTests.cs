@@ -90,7 +90,7 @@ public sealed class LocalStepsTests : CommandTest
     {
         Run(Topology + " -InitialClusterToken mine | New-EtcdKubeadmConfig");
         IReadOnlyList<string> before = Folder.Tree();
-        ErrorRecord error = Refusal($"{Topology} {token} -WarningAction Ignore | New-EtcdKubeadmConfig", "StagingTokenDiffers", "NewEtcdKubeadmConfig");
+        ErrorRecord error = Refusal($"{Topology} {token} -WarningAction Ignore | New-EtcdKubeadmConfig", "StagingTokenMismatch", "NewEtcdKubeadmConfig");
         Assert.Contains("token mine,", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Equal(Folder["etcd-staging"], error.TargetObject);
         Assert.Equal(before, Folder.Tree());
@@ -101,9 +101,9 @@ public sealed class LocalStepsTests : CommandTest
     {
         Run(Stage);
         IReadOnlyList<string> before = Folder.Tree();
-        ErrorRecord error = Refusal("New-EtcdMember infra0 10.0.1.6 | New-EtcdTopology -WarningAction Ignore | New-EtcdKubeadmConfig", "StagingFolderForeign", "NewEtcdKubeadmConfig");
+        ErrorRecord error = Refusal("New-EtcdMember infra0 10.0.1.6 | New-EtcdTopology -WarningAction Ignore | New-EtcdKubeadmConfig", "StagingFolderClusterMismatch", "NewEtcdKubeadmConfig");
         Assert.Contains(Folder["etcd-staging"], error.ErrorDetails.Message, StringComparison.Ordinal);
-        Refusal("New-EtcdMember infra0 10.0.1.6 -SshTarget 127.0.0.1:1 | New-EtcdTopology -WarningAction Ignore | Restore-EtcdCluster -FromMember infra0 -ClusterName infra0 -Confirm:$false", "StagingFolderForeign", "RestoreEtcdCluster");
+        Refusal("New-EtcdMember infra0 10.0.1.6 -SshTarget 127.0.0.1:1 | New-EtcdTopology -WarningAction Ignore | Restore-EtcdCluster -FromMember infra0 -ClusterName infra0 -Confirm:$false", "StagingFolderClusterMismatch", "RestoreEtcdCluster");
         Assert.Equal(before, Folder.Tree());
     }
 
@@ -159,7 +159,7 @@ public sealed class LocalStepsTests : CommandTest
         Run("$null = $topology | New-EtcdKubeadmConfig | New-EtcdCertificateSet");
         File.Copy(Folder["etcd-staging/infra0/pki/etcd/server.key"], Folder["etcd-staging/infra1/pki/etcd/server.key"], overwrite: true);
         ErrorRecord error = Assert.Single(Session.Invoke("$topology | Copy-EtcdMemberFiles -Member infra1").Errors);
-        Assert.Equal("CertificateSetWrong,EtcdHa.Commands.CopyEtcdMemberFilesCommand", error.FullyQualifiedErrorId);
+        Assert.Equal("CertificateSetInvalid,EtcdHa.Commands.CopyEtcdMemberFilesCommand", error.FullyQualifiedErrorId);
     }
 
     [Fact]
@@ -183,7 +183,7 @@ public sealed class LocalStepsTests : CommandTest
         ScriptResult result = Session.Invoke("$topology | New-EtcdCertificateSet");
         Assert.Equal(["infra0", "infra2"], result.As<EtcdCertificateSet>().Select(s => s.Member.Name));
         ErrorRecord error = Assert.Single(result.Errors);
-        Assert.Equal("CertificateSetWrong,EtcdHa.Commands.NewEtcdCertificateSetCommand", error.FullyQualifiedErrorId);
+        Assert.Equal("CertificateSetInvalid,EtcdHa.Commands.NewEtcdCertificateSetCommand", error.FullyQualifiedErrorId);
         Assert.Contains("server", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Equal("infra1", error.TargetObject.ToString());
         Assert.Equal(EtcdChange.Updated, One<EtcdCertificateSet>("$topology | New-EtcdCertificateSet -Reissue -Member infra1").Status);
@@ -224,11 +224,11 @@ public sealed class LocalStepsTests : CommandTest
     public void An_authority_of_ones_own_is_imported_once_into_the_staging_folder_that_comes_down_the_pipeline()
     {
         Run($"$topology = {Topology}; $null = $topology | New-EtcdCertificateAuthority -StagingPath other");
-        EtcdCertificateAuthority authority = One<EtcdCertificateAuthority>(
+        EtcdCertificateAuthority ca = One<EtcdCertificateAuthority>(
             "$topology | New-EtcdKubeadmConfig -StagingPath s | Import-EtcdCertificateAuthority ./other/pki/etcd/ca.crt ./other/pki/etcd/ca.key");
-        Assert.Equal(Folder["s/pki/etcd/ca.crt"], authority.Path);
-        Assert.Equal(EtcdChange.Created, authority.Status);
-        Assert.Equal(File.ReadAllBytes(Folder["other/pki/etcd/ca.crt"]), File.ReadAllBytes(authority.Path));
+        Assert.Equal(Folder["s/pki/etcd/ca.crt"], ca.Path);
+        Assert.Equal(EtcdChange.Created, ca.Status);
+        Assert.Equal(File.ReadAllBytes(Folder["other/pki/etcd/ca.crt"]), File.ReadAllBytes(ca.Path));
     }
 
     [Theory]

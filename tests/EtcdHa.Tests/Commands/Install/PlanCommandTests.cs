@@ -39,7 +39,7 @@ public sealed class PlanCommandTests : CommandTest
         Session.Runspace.SessionStateProxy.SetVariable("other", Plan() with { StagingPath = "/elsewhere" });
         Run("$plan | Export-EtcdPlan ./plan.json");
 
-        ErrorRecord error = Refusal("$other | Export-EtcdPlan ./plan.json", "EtcdPlanFileExists", "ExportEtcdPlan");
+        ErrorRecord error = Refusal("$other | Export-EtcdPlan ./plan.json", "PlanFileAlreadyExists", "ExportEtcdPlan");
 
         Assert.Contains("plan.json", error.ErrorDetails.Message, StringComparison.Ordinal);
         Run("$other | Export-EtcdPlan ./plan.json -Force");
@@ -47,9 +47,9 @@ public sealed class PlanCommandTests : CommandTest
     }
 
     [Theory]
-    [InlineData("", "EtcdPlanFileInvalid")]
-    [InlineData("{}", "EtcdPlanFileInvalid")]
-    [InlineData("kind: EtcdTopology\n", "EtcdPlanFileInvalid")]
+    [InlineData("", "PlanFileInvalid")]
+    [InlineData("{}", "PlanFileInvalid")]
+    [InlineData("kind: EtcdTopology\n", "PlanFileInvalid")]
     public void A_file_that_is_no_plan_is_refused_by_name(string content, string errorId)
     {
         File.WriteAllText(Folder["plan.json"], content);
@@ -126,7 +126,7 @@ public sealed class PlanCommandTests : CommandTest
     public void A_plan_that_loses_the_quorum_is_refused_without_its_own_switch()
     {
         Session.Runspace.SessionStateProxy.SetVariable("plan", Plan() with { KeepsQuorum = false });
-        ErrorRecord error = Refusal("$plan | Invoke-EtcdPlan", "EtcdPlanBreaksQuorum", "InvokeEtcdPlan");
+        ErrorRecord error = Refusal("$plan | Invoke-EtcdPlan", "PlanBreaksQuorum", "InvokeEtcdPlan");
         Assert.Contains("QUORUM IS LOST", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Contains("-AllowQuorumLoss", error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
     }

@@ -46,7 +46,7 @@ public sealed class TopologyFileCommandTests : CommandTest
 
         Assert.Equal(["listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381", "log-level=debug"], read.ExtraArgs.Select(a => a.ToString()));
         Assert.Equal([new("GOMAXPROCS", "2")], read.ExtraEnvs);
-        Assert.Equal("name", Refusal("New-EtcdMember infra0 10.0.0.6 -ExtraArg name=x", "ExtraArgOwned", "NewEtcdMember").TargetObject);
+        Assert.Equal("name", Refusal("New-EtcdMember infra0 10.0.0.6 -ExtraArg name=x", "ExtraArgConflict", "NewEtcdMember").TargetObject);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class TopologyFileCommandTests : CommandTest
     public void A_file_that_differs_is_replaced_with_Force_only()
     {
         Folder.Write("etcd.yaml", "mine");
-        ErrorRecord error = Refusal($"{Topology} | Export-EtcdTopology ./etcd.yaml", "TopologyFileExists", "ExportEtcdTopology");
+        ErrorRecord error = Refusal($"{Topology} | Export-EtcdTopology ./etcd.yaml", "FileAlreadyExists", "ExportEtcdTopology");
         Assert.Equal(ErrorCategory.ResourceExists, error.CategoryInfo.Category);
         Assert.Equal("mine", File.ReadAllText(Folder["etcd.yaml"]));
         Run($"{Topology} | Export-EtcdTopology ./etcd.yaml -Force");
@@ -134,7 +134,7 @@ public sealed class TopologyFileCommandTests : CommandTest
         Assert.Null(result.Terminating);
         Assert.Equal(2, result.Output.Count);
         Assert.Equal(
-            ["TopologyFileKind,EtcdHa.Commands.ImportEtcdTopologyCommand", "TopologyFileUnreadable,EtcdHa.Commands.ImportEtcdTopologyCommand"],
+            ["TopologyFileKindInvalid,EtcdHa.Commands.ImportEtcdTopologyCommand", "TopologyFileUnreadable,EtcdHa.Commands.ImportEtcdTopologyCommand"],
             result.Errors.Select(e => e.FullyQualifiedErrorId).Order());
     }
 

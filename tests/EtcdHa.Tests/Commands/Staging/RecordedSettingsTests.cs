@@ -76,11 +76,11 @@ public sealed class RecordedSettingsTests : CommandTest
     [Fact]
     public void Another_certificates_directory_for_some_control_plane_hosts_is_refused() => Refusal(
         $"{Topology} -ControlPlane 192.0.2.10 | Copy-EtcdClientFiles 192.0.2.11 -CertificatesDirectory /etc/pki",
-        "ControlPlaneDirectoryDiffers", "CopyEtcdClientFiles");
+        "ControlPlaneDirectoryMismatch", "CopyEtcdClientFiles");
 
     [Fact]
     public void The_schedule_is_not_changed_for_some_members_only()
-        => Refusal($"{WithoutSsh} | Register-EtcdBackupSchedule -Member infra0", "ClusterNotWhole", "RegisterEtcdBackupSchedule");
+        => Refusal($"{WithoutSsh} | Register-EtcdBackupSchedule -Member infra0", "AllMembersRequired", "RegisterEtcdBackupSchedule");
 
     [Fact]
     public void U1_The_status_has_a_note_when_no_control_plane_host_is_listed()

@@ -33,8 +33,8 @@ public sealed class StaleTopologyTests : CommandTest
     }
 
     [Theory]
-    [InlineData("second", "StagingTokenDiffers")]
-    [InlineData("first", "StagingClusterIdDiffers")]
+    [InlineData("second", "StagingTokenMismatch")]
+    [InlineData("first", "StagingClusterIdMismatch")]
     public void K_A_variable_that_cannot_follow_is_refused_with_the_refresh_command(string token, string errorId)
     {
         Run($"$held = {Given}; $held | New-EtcdKubeadmConfig; $held.ClusterId = 'dead'");

@@ -59,7 +59,7 @@ public sealed class ExportEtcdReportTests : CommandTest
     {
         Folder.Write("report.json", "an older one");
 
-        ErrorRecord error = Refusal("$topology | Export-EtcdReport -Path ./report.html -Format Both", "TopologyFileExists", "ExportEtcdReport");
+        ErrorRecord error = Refusal("$topology | Export-EtcdReport -Path ./report.html -Format Both", "FileAlreadyExists", "ExportEtcdReport");
 
         Assert.Equal(ErrorCategory.ResourceExists, error.CategoryInfo.Category);
         Assert.Equal("an older one", File.ReadAllText(Folder["report.json"]));
@@ -128,7 +128,7 @@ public sealed class ExportEtcdReportTests : CommandTest
     public void One_report_is_of_one_cluster()
     {
         ErrorRecord error = Refusal(
-            "$topology, (New-EtcdMember other 192.0.2.9 | New-EtcdTopology -WarningAction Ignore) | Export-EtcdReport -Path ./report.html", "ReportOfSeveralClusters", "ExportEtcdReport");
+            "$topology, (New-EtcdMember other 192.0.2.9 | New-EtcdTopology -WarningAction Ignore) | Export-EtcdReport -Path ./report.html", "SingleClusterRequired", "ExportEtcdReport");
         Assert.Contains("only one cluster", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateFiles(Folder.Path));
     }

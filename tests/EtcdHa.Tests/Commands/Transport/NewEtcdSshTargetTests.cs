@@ -67,7 +67,7 @@ public sealed class NewEtcdSshTargetTests : IDisposable
         EtcdSshTarget target = One(Secrets + "New-EtcdSshTarget h -Credential $c -SudoPassword $s -KeyPassphrase $s");
 
         Assert.Equal(("operator@h", 9, 9, 9), (target.ToString(), target.Password!.Length, target.SudoPassword!.Length, target.KeyPassphrase!.Length));
-        Assert.StartsWith("SshCredentialContradiction", Assert.Single(_session.Invoke(Secrets + "New-EtcdSshTarget h -UserName u -Credential $c").Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("SshCredentialMismatch", Assert.Single(_session.Invoke(Secrets + "New-EtcdSshTarget h -UserName u -Credential $c").Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class NewEtcdSshTargetTests : IDisposable
     [InlineData("-HostKeyPolicy Pinned")]
     [InlineData("-HostKeyPolicy Strict -HostKeyFingerprint " + Fingerprint)]
     public void A_policy_that_contradicts_the_fingerprint_is_refused(string arguments) => Assert.Equal(
-        "HostKeyPolicyContradiction,EtcdHa.Commands.NewEtcdSshTargetCommand",
+        "HostKeyPolicyConflict,EtcdHa.Commands.NewEtcdSshTargetCommand",
         Assert.Single(_session.Invoke("New-EtcdSshTarget h " + arguments).Errors).FullyQualifiedErrorId);
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class PipelineConnectionTests : CommandTest, IClassFixture<Pipelin
         Session.Runspace.SessionStateProxy.SetVariable("mend", (Action)(() => File.Move(keys + ".away", keys)));
         File.Move(keys, keys + ".away");
         ScriptResult result = Session.Invoke("$topology | Test-EtcdMemberFiles | ForEach-Object { $topology } -End { $mend.Invoke() } | Test-EtcdMemberFiles -Quiet");
-        Assert.Equal("SshLoginRefused,EtcdHa.Commands.TestEtcdMemberFilesCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
+        Assert.Equal("SshAuthenticationFailed,EtcdHa.Commands.TestEtcdMemberFilesCommand", Assert.Single(result.Errors).FullyQualifiedErrorId);
         AssertLogins(1);
         AssertAllClosed();
     }

@@ -74,7 +74,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
             + "$c = [pscredential]::new('root', $w); " + Look + "-KeyPassphrase $p -Credential $c -Member infra0");
 
         string message = Assert.Single(result.Errors).Exception.Message;
-        Assert.StartsWith("SshLoginRefused", result.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("SshAuthenticationFailed", result.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("Tried: the password (password)", message, StringComparison.Ordinal);
         Assert.Contains("The passphrase for the private key file", message, StringComparison.Ordinal);
 

@@ -44,7 +44,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         Session.Set("backups", Path.Combine(Cluster.Folder, "scheduled"));
         IReadOnlyList<EtcdBackup> backups = Run<EtcdBackup>("$topology | Copy-EtcdBackup $backups -Newest 9 -StagingPath $staging");
         Assert.Equal(2, backups.Count);
-        Assert.All(backups, b => Assert.Equal((true, true, EtcdSnapshotProof.Proven, leader.Name), (b.IsVerified, b.IsComplete, b.Snapshot.LiveProof, b.Source)));
+        Assert.All(backups, b => Assert.Equal((true, true, EtcdSnapshotHashCheck.Match, leader.Name), (b.IsVerified, b.IsComplete, b.Snapshot.HashCheck, b.Source)));
         Assert.Equal(backups[0], Run<EtcdBackup>("$topology | Copy-EtcdBackup $backups -StagingPath $staging").Single());
         Assert.Equal(backups, Run<EtcdBackup>("Get-EtcdBackup $backups"));
 

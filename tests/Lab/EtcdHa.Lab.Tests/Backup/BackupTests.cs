@@ -12,13 +12,13 @@ public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
         Etcdctl.Run(host, Cluster.Topology, $"https://{host.Address}:2379", "put backup/before kept");
         Session.Set("backups", Path.Combine(Cluster.Folder, "backups"));
         EtcdBackup backup;
-        await using (ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging))
+        await using (ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging))
         {
             backup = Run<EtcdBackup>("$topology | Backup-EtcdCluster $backups -StagingPath $staging").Single();
-            Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+            Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         }
 
-        Assert.Equal((true, true, EtcdSnapshotProof.Proven), (backup.IsVerified, backup.IsComplete, backup.Snapshot.LiveProof));
+        Assert.Equal((true, true, EtcdSnapshotHashCheck.Match), (backup.IsVerified, backup.IsComplete, backup.Snapshot.HashCheck));
         Assert.Equal(Hosts.Select(h => h.Root("cat /etc/kubernetes/manifests/etcd.yaml")), Hosts.Select(
             h => File.ReadAllText(Path.Combine(Path.ChangeExtension(backup.Path, ".cluster"), "manifests", h.Name + ".yaml")).TrimEnd('\n')));
 
@@ -44,7 +44,7 @@ public sealed class BackupTests(LabCluster cluster) : LabTest(cluster)
     {
         Session.Set("backups", Path.Combine(Cluster.Folder, "copied"));
         ScriptResult result = Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging -CopyCommand { cp $args[0] /nowhere/ }");
-        Assert.StartsWith("BackupNotCopied,", result.Errors[^1].FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("BackupCopyFailed,", result.Errors[^1].FullyQualifiedErrorId, StringComparison.Ordinal);
         EtcdBackup backup = result.As<EtcdBackup>().Single();
         Assert.Equal((false, true), (backup.IsCopied, backup.IsVerified));
         Assert.Equal(backup.Path, Run<EtcdBackup>("Get-EtcdBackup $backups").Single().Path);

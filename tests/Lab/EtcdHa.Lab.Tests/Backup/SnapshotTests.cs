@@ -21,8 +21,8 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
 
         Assert.All(rows, row => Assert.Equal(EtcdSnapshotIntegrity.Verified, row.Integrity));
         Assert.Equal(
-            [("other.db", EtcdSnapshotProof.Different), ("own.db", EtcdSnapshotProof.Proven)],
-            rows.Select(row => (Path.GetFileName(row.Path), row.LiveProof)));
+            [("other.db", EtcdSnapshotHashCheck.Mismatch), ("own.db", EtcdSnapshotHashCheck.Match)],
+            rows.Select(row => (Path.GetFileName(row.Path), row.HashCheck)));
         Assert.Equal([false], Run<bool>("Test-EtcdSnapshot $folder/*.db -Topology $topology -StagingPath $staging -Quiet"));
     }
 
@@ -36,14 +36,14 @@ public sealed class SnapshotTests(LabCluster cluster) : LabTest(cluster)
         string before = Hosts[1].Root("pgrep -x etcd; cat /proc/net/tcp | grep -c ' 0A '");
 
         EtcdSnapshot snapshot;
-        await using (ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging))
+        await using (ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging))
         {
             snapshot = Run<EtcdSnapshot>("Test-EtcdSnapshot $folder/*.db -Topology $topology -Boot -Member infra1 -StagingPath $staging").Single();
-            WatchReport seen = watch.Seen();
+            WatchReport seen = observer.Seen();
             Assert.True(seen is { MinProcesses: 3, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
         }
 
-        Assert.Equal(("infra1", true, snapshot.Keys), (snapshot.Boot?.Member, snapshot.Boot?.IsSameData, snapshot.Boot?.Keys));
+        Assert.Equal(("infra1", true, snapshot.Keys), (snapshot.Boot?.Member, snapshot.Boot?.HasSameData, snapshot.Boot?.Keys));
         Assert.Equal(before, Hosts[1].Root("pgrep -x etcd; cat /proc/net/tcp | grep -c ' 0A '"));
         Assert.Equal("", Hosts[1].Root("ls -d /var/lib/etcdha/boot.* 2>/dev/null || :; pgrep -f unix://clients || :"));
     }

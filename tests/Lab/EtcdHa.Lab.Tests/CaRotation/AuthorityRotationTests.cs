@@ -32,8 +32,8 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         session.Set("staging", staging);
         string endpoint = $"https://{hosts[0].Address}:2379";
         Etcdctl.Run(hosts[0], topology, endpoint, "put kept yes");
-        string authority = Path.Combine(staging, "pki/etcd/ca");
-        string ended = Reissued.By(staging, authority, DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddMinutes(-1));
+        string ca = Path.Combine(staging, "pki/etcd/ca");
+        string ended = Reissued.By(staging, ca, DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddMinutes(-1));
         foreach (string file in Directory.EnumerateFiles(staging, "ca.crt", SearchOption.AllDirectories))
         {
             File.WriteAllText(file, ended);
@@ -49,7 +49,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.Contains("Update-EtcdCertificateAuthority", refused.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
         ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
 
-        Assert.Equal(3, result.As<EtcdAuthorityUpdate>().Count());
+        Assert.Equal(3, result.As<EtcdCaRotationResult>().Count());
         Assert.Contains(result.Warnings, w => w.Contains("has expired", StringComparison.Ordinal));
         Assert.Equal("kept\nyes", Etcdctl.Run(hosts[0], topology, endpoint, "get kept"));
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
@@ -66,17 +66,17 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         session.Set("topology", Procedure.Run(hosts, lost).Topology);
         session.Set("lost", lost);
         session.Set("staging", Path.Combine(folder, "second"));
-        session.Run("'Trust', 'Leaves' | ForEach-Object { $topology | Update-EtcdCertificateAuthority -Phase $_ -StagingPath $lost -Confirm:$false }", Patience).RequireNoErrors();
+        session.Run("'TrustBoth', 'Reissue' | ForEach-Object { $topology | Update-EtcdCertificateAuthority -Phase $_ -StagingPath $lost -Confirm:$false }", Patience).RequireNoErrors();
 
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, folder);
         Directory.Delete(lost, recursive: true);
         const string Rotate = "$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false";
         Assert.StartsWith("OperationUnfinished,", Assert.Single(session.Run(Rotate).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         ScriptResult result = session.Run(Rotate + " -AbandonUnfinished", Patience);
 
-        Assert.Equal(9, result.RequireNoErrors().As<EtcdAuthorityUpdate>().Count());
+        Assert.Equal(9, result.RequireNoErrors().As<EtcdCaRotationResult>().Count());
         Assert.Contains(result.Warnings, w => w.Contains("has no CA", StringComparison.Ordinal));
-        Assert.True(watch.Seen().FailedWrites == 0, watch.Seen().ToString());
+        Assert.True(observer.Seen().FailedWrites == 0, observer.Seen().ToString());
         Assert.All(hosts, host => Assert.Equal("1", host.Root("grep -c BEGIN /etc/kubernetes/pki/etcd/ca.crt")));
     }
 
@@ -96,29 +96,29 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         string before = hosts[0].Root($"sha256sum {Authority}.*");
         using IDisposable server = all[3].Plant(
             "cp /bin/sleep /root/kube-apiserver; systemd-run --unit=api-stand-in /root/kube-apiserver 3600", "systemctl stop api-stand-in");
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
-        Rotate("-Phase Trust").RequireNoErrors();
+        Rotate("-Phase TrustBoth").RequireNoErrors();
         all[3].Root(Restart);
-        Rotate("-Phase Leaves").RequireNoErrors();
+        Rotate("-Phase Reissue").RequireNoErrors();
 
         // The last pass reaches one host of the control plane, whose API server starts with the new CA alone, and fails at the other.
         using (all[4].Plant($"mount --bind {Authority}.crt {Authority}.crt", $"umount {Authority}.crt"))
         {
-            Assert.NotEmpty(Rotate("-Phase Drop").Errors);
+            Assert.NotEmpty(Rotate("-Phase RemoveOldCa").Errors);
         }
 
         Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Authority}.crt"));
 
-        ScriptResult keyless = RequireRefused("CertificateAuthorityKeyMissing");
+        ScriptResult keyless = RequireRefused("CaKeyMissing");
         Assert.Contains(keyless.Warnings, w => w.Contains($"{hosts[0].Address} has a copy at", StringComparison.Ordinal));
         File.WriteAllText(Path.Combine(staging, "pki/etcd/old-ca.key"), hosts[0].Root($"cat {Authority}.key.etcdha-old") + "\n");
-        RequireRefused("ApiServerNotRestarted");
+        RequireRefused("ApiServerManualRestartRequired");
         all[3].Root(Restart);
         Rotate("-Undo").RequireNoErrors();
 
         Assert.Equal(before, hosts[0].Root($"sha256sum {Authority}.*"));
-        Assert.True(watch.Seen() is { MinHealthy: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { MinHealthy: >= 2, FailedWrites: 0 }, observer.Seen().ToString());
 
         ScriptResult Rotate(string how) => session.Run(
             $"$topology | Update-EtcdCertificateAuthority {how} -StagingPath '{staging}' -Confirm:$false", Patience);
@@ -143,7 +143,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         string oldKey = File.ReadAllText(Path.Combine(lost, "pki/etcd/ca.key"));
         using X509Certificate2 oldClient = Client(lost);
 
-        await using (ClusterWatch watch = await ClusterWatch.StartAsync(hosts, folder))
+        await using (ClusterWatch observer = await ClusterWatch.StartAsync(hosts, folder))
         {
 
             // Killed when all but one member trust both CAs.
@@ -154,23 +154,23 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
             if (members == 3)
             {
                 // Fault 38: it would be cut off. Named, it does not bar the way any more; the member that was not reached yet does.
-                const string Leaves = "$topology | Update-EtcdCertificateAuthority -Phase Leaves -StagingPath $staging -Confirm:$false";
+                const string Leaves = "$topology | Update-EtcdCertificateAuthority -Phase Reissue -StagingPath $staging -Confirm:$false";
                 using IDisposable client = Faults.Client(hosts[2], hosts[0]);
                 ErrorRecord unknown = Assert.Single(session.Run(Leaves, Patience).Errors);
-                Assert.StartsWith("ClientsUnknown,", unknown.FullyQualifiedErrorId, StringComparison.Ordinal);
+                Assert.StartsWith("UnknownClientsConnected,", unknown.FullyQualifiedErrorId, StringComparison.Ordinal);
                 Assert.Contains($"{hosts[2].Address} (at {hosts[0].Name})", unknown.ToString(), StringComparison.Ordinal);
                 ScriptResult refused = session.Run($"{Leaves} -KnownClient {hosts[2].Address}", Patience);
-                Assert.StartsWith("AuthorityNotProven,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+                Assert.StartsWith("CaVerificationFailed,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
             }
 
             ScriptResult result = session.Run("$topology | Update-EtcdCertificateAuthority -StagingPath $staging -Confirm:$false", Patience);
-            WatchReport seen = watch.Seen();
+            WatchReport seen = observer.Seen();
             TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());
 
-            EtcdAuthorityUpdate[] rows = [.. result.RequireNoErrors().As<EtcdAuthorityUpdate>()];
+            EtcdCaRotationResult[] rows = [.. result.RequireNoErrors().As<EtcdCaRotationResult>()];
             Assert.Equal(3 * members, rows.Length);
-            Assert.Single(rows, row => row is { Pass: EtcdAuthorityPass.Trust, Status: not EtcdChange.Unchanged });
-            Assert.All(rows.Where(r => r.Pass == EtcdAuthorityPass.Drop), row => Assert.All(row.Probes, probe => Assert.Equal(probe.IsStaying, probe.IsAccepted)));
+            Assert.Single(rows, row => row is { Phase: EtcdCaRotationPhase.TrustBoth, Status: not EtcdChange.Unchanged });
+            Assert.All(rows.Where(r => r.Phase == EtcdCaRotationPhase.RemoveOldCa), row => Assert.All(row.Probes, probe => Assert.Equal(probe.IsTargetCa, probe.IsAccepted)));
             Assert.True(seen.MinHealthy >= members - 1 && seen.FailedWrites == 0, seen.ToString());
         }
 
@@ -199,7 +199,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
             Import-Module '{{BuiltModule.Manifest}}'
             $lab = Import-EtcdTopology $env:ETCDHA_LAB_TOPOLOGY
             {{members}} | New-EtcdTopology -SshUser ubuntu -IdentityFile '{{LabEnvironment.Key}}' -KnownHostsFile '{{LabEnvironment.KnownHosts}}' {{Procedure.DocumentedTopology}} |
-                Update-EtcdCertificateAuthority -Phase Trust -StagingPath '{{staging}}' -Confirm:$false -Verbose 3>$null 4>&1 | ForEach-Object { [Console]::WriteLine("$_") }
+                Update-EtcdCertificateAuthority -Phase TrustBoth -StagingPath '{{staging}}' -Confirm:$false -Verbose 3>$null 4>&1 | ForEach-Object { [Console]::WriteLine("$_") }
 
             """);
         using Process process = Pwsh.Start("-File", script);

@@ -25,43 +25,43 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         using IDisposable first = ApiServer.Run(Hosts[1]);
         using IDisposable second = ApiServer.Run(Hosts[2]);
         string[] old = [ApiServer.ReadyProcess(Hosts[1]), ApiServer.ReadyProcess(Hosts[2])];
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
-        Assert.Equal(3, Run<EtcdAuthorityUpdate>(Update + " -Phase Trust", Patience).Count);
+        Assert.Equal(3, Run<EtcdCaRotationResult>(Update + " -Phase TrustBoth", Patience).Count);
 
         // The first API server does not come back, so the second one is left running. The next run finishes the restarts.
         Hosts[1].Root($"echo {Hosts[1].Address} > /run/apiserver-refuses");
-        ScriptResult failed = Run(Update + " -Phase Leaves -HealthTimeout 10", Patience);
-        Assert.StartsWith("ApiServerNotBack,", Assert.Single(failed.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+        ScriptResult failed = Run(Update + " -Phase Reissue -HealthTimeout 10", Patience);
+        Assert.StartsWith("ApiServerRestartTimeout,", Assert.Single(failed.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Equal(old[1], ApiServer.ReadyProcess(Hosts[2]));
         Hosts[1].Root("echo nothing > /run/apiserver-refuses");
-        Assert.Equal(3, Run<EtcdAuthorityUpdate>(Update + " -Phase Leaves", Patience).Count);
+        Assert.Equal(3, Run<EtcdCaRotationResult>(Update + " -Phase Reissue", Patience).Count);
         Assert.NotEqual(old[0], ApiServer.ReadyProcess(Hosts[1]));
         Assert.NotEqual(old[1], ApiServer.ReadyProcess(Hosts[2]));
 
         // Both CAs are trusted, which is told; nothing else is to be done, and nothing would undo it.
         ScriptResult compared = Run(Compare).RequireNoErrors();
         Assert.Empty(compared.Output);
-        Assert.Contains("in phase Leaves", Assert.Single(compared.Warnings), StringComparison.Ordinal);
+        Assert.Contains("in phase Reissue", Assert.Single(compared.Warnings), StringComparison.Ordinal);
 
         // This test edited the staged topology by hand, so the plan may rewrite that file.
         EtcdPlan plan = Assert.Single(Run<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging"));
         Assert.All(plan.Steps, step => Assert.Equal(Path.Combine(Cluster.Staging, "topology.yaml"), step.Target));
-        EtcdFoundCertificate[] found = [.. Run<EtcdFoundCertificate>("$topology | Get-EtcdCertificate -StagingPath $staging")];
-        Assert.All(found, row => Assert.Equal(row.Name == "etcd/ca" ? EtcdCertificateState.BundleLeftover : EtcdCertificateState.Ok, row.State));
+        EtcdCertificateStatus[] found = [.. Run<EtcdCertificateStatus>("$topology | Get-EtcdCertificate -StagingPath $staging")];
+        Assert.All(found, row => Assert.Equal(row.Name == "etcd/ca" ? EtcdCertificateState.MultipleCas : EtcdCertificateState.Ok, row.State));
 
         // Neither way is a CA dropped that a client may use whom nobody named.
         using (Faults.Client(Hosts[0], Hosts[1]))
         {
-            foreach (string last in new[] { " -Phase Drop", " -Undo" })
+            foreach (string last in new[] { " -Phase RemoveOldCa", " -Undo" })
             {
-                Assert.StartsWith("ClientsUnknown,", Assert.Single(Run(Update + last, Patience).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+                Assert.StartsWith("UnknownClientsConnected,", Assert.Single(Run(Update + last, Patience).Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
             }
         }
 
-        Run<EtcdAuthorityUpdate>(Update + " -Undo", Patience);
+        Run<EtcdCaRotationResult>(Update + " -Undo", Patience);
 
-        WatchReport seen = watch.Seen();
+        WatchReport seen = observer.Seen();
         Assert.True(seen is { MinHealthy: >= 2, FailedWrites: 0 }, seen.ToString());
         Assert.All(Hosts, host => Assert.Equal(before, host.Sha256(Authority)));
         Assert.Equal(key, Hosts[0].Sha256("/etc/kubernetes/pki/etcd/ca.key"));

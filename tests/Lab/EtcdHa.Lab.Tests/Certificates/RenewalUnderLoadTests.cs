@@ -20,11 +20,11 @@ public sealed class RenewalUnderLoadTests(OwnClusters clusters)
 
         foreach ((string how, string algorithm) in new[] { ("", "id-ecPublicKey"), (" -KeyAlgorithm RSA-2048", "rsaEncryption") })
         {
-            await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
-            await watch.CalmAsync();
+            await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
+            await observer.CalmAsync();
             string command = $"$topology | Update-EtcdCertificate{how} -StagingPath '{staging}'";
             EtcdCertificateRenewal[] rows = [.. session.Run(command, TimeSpan.FromMinutes(5)).RequireNoErrors().As<EtcdCertificateRenewal>()];
-            WatchReport seen = watch.Seen();
+            WatchReport seen = observer.Seen();
             TestContext.Current.TestOutputHelper?.WriteLine($"Update-EtcdCertificate{how}: {seen}");
 
             Assert.Equal((4 * members, 2 * members), (rows.Length, rows.Count(r => r.ServedSerialNumber == r.SerialNumber)));

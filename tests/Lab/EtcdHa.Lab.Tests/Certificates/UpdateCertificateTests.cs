@@ -17,7 +17,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
     {
         string[] processes = Processes();
         string own = Run<string>("$topology.KeyAlgorithm.ToString()").Single();
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         Renew("");
         Renew("-KeyAlgorithm RSA-2048");
@@ -27,7 +27,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         Assert.All(Hosts, host => Assert.Contains("etcd.example.com", host.Root("cat ~ubuntu/kubeadmcfg.yaml"), StringComparison.Ordinal));
         Renew($"-KeyAlgorithm {own}");
 
-        WatchReport seen = watch.Seen();
+        WatchReport seen = observer.Seen();
         TestContext.Current.TestOutputHelper?.WriteLine(seen.ToString());
         Assert.True(seen is { MinHealthy: 3, FailedWrites: 0 }, seen.ToString());
         Assert.Equal(processes, Processes());
@@ -76,7 +76,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
         {
             ScriptResult result = Run(Update);
             Assert.Equal(
-                ["CertificateNotServed", "MemberNotDisturbed", "MemberNotDisturbed"], result.ErrorIds);
+                ["CertificateNotReloaded", "MemberSkipped", "MemberSkipped"], result.ErrorIds);
             Assert.Empty(result.As<EtcdCertificateRenewal>());
         }
 
@@ -109,7 +109,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
             $"ip route del {Hosts[0].Address}/32 || :; ip address del 10.9.0.9/32 dev lo || :"))
         {
             Outcome refused = Outcome.Of(Run(Update));
-            Assert.StartsWith("PeerSourceMissing,", refused.Error.FullyQualifiedErrorId, StringComparison.Ordinal);
+            Assert.StartsWith("PeerSourceAddressNotInSan,", refused.Error.FullyQualifiedErrorId, StringComparison.Ordinal);
             Assert.Contains("10.9.0.9", refused.Error.ErrorDetails.RecommendedAction, StringComparison.Ordinal);
         }
 
@@ -135,7 +135,7 @@ public sealed class UpdateCertificateTests(LabCluster cluster) : LabTest(cluster
             Array.ForEach(requests, request => Sign(request, request.Name == "etcd/peer" ? $"-extfile '{signed}/one.ext'" : ""));
 
             ErrorRecord refused = Assert.Single(Run(take).Errors);
-            Assert.StartsWith("CertificateRefused,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
+            Assert.StartsWith("CertificateRejected,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
             Assert.Contains("etcd-peer.crt", refused.ToString(), StringComparison.Ordinal);
             Assert.Contains("client", refused.ToString(), StringComparison.Ordinal);
             Sign(requests.First(request => request.Name == "etcd/peer"), "");

@@ -72,7 +72,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
             ["Uninstall-EtcdCluster"] = "-WhatIf",
             ["Unlock-EtcdHost"] = "",
             ["Unregister-EtcdBackupSchedule"] = "",
-            ["Update-EtcdCertificate"] = "RenewalAuthorityDiffers",
+            ["Update-EtcdCertificate"] = "RenewalCaMismatch",
             ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
         });
 
@@ -93,8 +93,8 @@ public sealed class BootstrapTests(OwnClusters clusters)
         Hosts[1].Settle();
         Hosts[1].Ctl("for lease in $(seq 12); do ctl lease grant 600; done");
 
-        Assert.Equal("EtcdDataDiffers", folder.ErrorOf("T | Start-EtcdMember -Member infra0"));
-        Assert.DoesNotContain(folder.Succeed("T | Compare-EtcdData").As<EtcdDataComparison>(), row => row.State == EtcdDataState.Same);
+        Assert.Equal("DataInconsistent", folder.ErrorOf("T | Start-EtcdMember -Member infra0"));
+        Assert.DoesNotContain(folder.Succeed("T | Compare-EtcdData").As<EtcdDataComparison>(), row => row.State == EtcdDataState.Consistent);
     }
 
     [LabFact]
@@ -126,7 +126,7 @@ public sealed class BootstrapTests(OwnClusters clusters)
         ScriptResult restart = folder.Run("T | Restart-EtcdMember -Member infra1 -HealthTimeout 60");
 
         Assert.Empty(restart.As<EtcdMemberRestart>());
-        Assert.StartsWith("EtcdNotBack,", Assert.Single(restart.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("MemberRestartTimeout,", Assert.Single(restart.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
     }
 
     private static string StateOf(LabHost host) => host.Root($"sed -n 's/.*--initial-cluster-state=//p' {Manifest}");

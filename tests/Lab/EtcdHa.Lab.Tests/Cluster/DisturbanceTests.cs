@@ -33,7 +33,7 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         string[] before = [.. Hosts.Select(Etcd)];
         using (Hosts[2].Plant("systemctl stop kubelet", "systemctl start kubelet"))
         {
-            Assert.Equal(["HostNotFit"], Run("$changed | Install-EtcdCluster -Confirm:$false -StagingPath $staging", Patience).ErrorIds);
+            Assert.Equal(["PreflightFailed"], Run("$changed | Install-EtcdCluster -Confirm:$false -StagingPath $staging", Patience).ErrorIds);
         }
 
         Assert.Equal(before, Hosts.Select(Etcd));
@@ -48,13 +48,13 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         using var second = new LabSession();
         second.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("max-snapshots", "4")] });
         second.Set("staging", other);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         Task<ScriptResult> theirs = Task.Run(() => second.Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging", Patience));
         ScriptResult ours = Run("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", Patience);
         ScriptResult[] both = [ours, await theirs];
 
-        Assert.True(watch.Seen() is { MinHealthy: >= 2, MinProcesses: >= 2, FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { MinHealthy: >= 2, MinProcesses: >= 2, FailedWrites: 0 }, observer.Seen().ToString());
         Assert.Contains(both, result => result.Errors.Count == 0);
         Assert.All(both.SelectMany(r => r.Errors), e => Assert.StartsWith("HostLocked,", e.FullyQualifiedErrorId, StringComparison.Ordinal));
         Run("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience).RequireNoErrors();
@@ -71,14 +71,14 @@ public sealed class DisturbanceTests(LabCluster cluster) : LabTest(cluster)
         {
             // The lost member may have been the leader.
             Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -Member infra0, infra1 -Wait -Quiet"));
-            await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+            await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
             foreach (string command in commands)
             {
                 Assert.NotEmpty(Run(command, Patience).Errors);
                 Assert.Equal(before, new[] { Etcd(Hosts[0]), Etcd(Hosts[1]) });
             }
 
-            Assert.True(watch.Seen() is { MinHealthy: 2, FailedWrites: 0 }, watch.Seen().ToString());
+            Assert.True(observer.Seen() is { MinHealthy: 2, FailedWrites: 0 }, observer.Seen().ToString());
         }
 
         RequireHealthy();

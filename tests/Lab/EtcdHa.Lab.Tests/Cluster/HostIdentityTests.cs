@@ -61,7 +61,7 @@ public sealed class HostIdentityTests(OwnClusters clusters)
             ["Install-EtcdImage"] = "",
             ["Install-EtcdKubeletService"] = "",
             ["Move-EtcdLeader"] = "-WhatIf",
-            ["Repair-EtcdMember"] = "EtcdMemberServes",
+            ["Repair-EtcdMember"] = "MemberAlreadyHealthy",
             ["Start-EtcdMember"] = "",
             ["Test-EtcdSnapshot"] = "-WhatIf",
             ["Unlock-EtcdHost"] = "",

@@ -17,7 +17,7 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
             $"{Start}; {Kubelet} CONT kubelet");
         string before = Hosts[0].Processes();
 
-        Assert.Equal(EtcdQuorumVerdict.No, All<EtcdQuorumDecision>("Test-EtcdQuorum -Member infra0").Single().Verdict);
+        Assert.Equal(EtcdQuorumVerdict.Deny, All<EtcdQuorumDecision>("Test-EtcdQuorum -Member infra0").Single().Verdict);
         Assert.Equal(EtcdClusterState.Degraded, All<EtcdClusterStatus>("Get-EtcdCluster -ThroughSsh -Timeout 30").Single().State);
         Assert.Equal(["ForceNewClusterSet"], Errors("Restart-EtcdMember -Member infra0 -Confirm:$false -AllowQuorumLoss"));
         Assert.Equal(["ForceNewClusterSet"], Errors("Stop-EtcdMember -Member infra0 -Confirm:$false"));
@@ -39,7 +39,7 @@ public sealed class NextStartRefusalTests(LabCluster cluster) : LabTest(cluster)
             $"{Stop}; sed -i /etcd.disk/d /etc/fstab; umount -l /var/lib/etcd || :; rm -r /var/lib/etcd; mv /var/lib/etcd.disk /var/lib/etcd; {Start}");
 
         Assert.Equal("DataUnavailable", All<EtcdMemberStatus>($"Get-EtcdMember -Member {host.Name}").Single().State.ToString());
-        Assert.Equal(EtcdRecoveryWay.Start, All<EtcdRecoveryOption>("Get-EtcdRecoveryOption").Single().Way);
+        Assert.Equal(EtcdRecoveryMethod.Start, All<EtcdRecoveryOption>("Get-EtcdRecoveryOption").Single().Method);
         Assert.Contains(
             Run($"$topology | Test-EtcdHost -Member {host.Name} -StagingPath $staging").As<EtcdHostCheck>(),
             row => row is { Check: EtcdHostCheckKind.DataDirectory, Severity: EtcdCheckSeverity.Error });

@@ -66,7 +66,7 @@ public sealed class NextStartTests : IDisposable
         EtcdSnapshot booted = _session
             .Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging | Test-EtcdSnapshot -Topology $topology -StagingPath $staging -Boot")
             .RequireNoErrors().As<EtcdSnapshot>().Single();
-        Assert.Equal((2, true), (booted.Keys, booted.Boot!.IsSameData));
+        Assert.Equal((2, true), (booted.Keys, booted.Boot!.HasSameData));
     }
 
     [LabFact]

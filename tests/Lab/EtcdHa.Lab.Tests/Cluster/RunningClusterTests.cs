@@ -19,14 +19,14 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         Rewrite(Hosts[0], ManifestForms.TwoWords(own));
         Rewrite(Hosts[1], ManifestForms.Environment(Hosts[1].Root($"cat {Manifest}") + "\n"));
 
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
-        int asked = Session.Questions.Count;
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        int requested = Session.Questions.Count;
         IReadOnlyList<EtcdStaticPod> pods = Run<EtcdStaticPod>("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience);
 
         // A step asks once before it restarts running members, and does not ask if there is nothing to restart.
         Run("$topology | Install-EtcdStaticPod -StagingPath $staging", Patience).RequireNoErrors();
-        Assert.Equal(asked + 1, Session.Questions.Count);
-        RequireUp(watch);
+        Assert.Equal(requested + 1, Session.Questions.Count);
+        RequireUp(observer);
         Assert.Equal([EtcdChange.Updated, EtcdChange.Updated, EtcdChange.Unchanged], pods.OrderBy(p => p.Member.Name, StringComparer.Ordinal).Select(p => p.Status));
         Assert.Equal(own.Replace("cluster-state=new", "cluster-state=existing", StringComparison.Ordinal), Hosts[0].Root($"cat {Manifest}") + "\n");
     }
@@ -38,7 +38,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     {
         const string Install = "Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging";
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] });
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (new PlantedFault(() => Run<EtcdStaticPod>($"$topology | {Install}", Patience)))
         using (Faults.KubeletAsInLife(Hosts[0]))
         using (Faults.KubeletAsInLife(Hosts[1]))
@@ -46,7 +46,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         {
             Run<EtcdStaticPod>($"$changed | {Install}", Patience);
 
-            RequireUp(watch);
+            RequireUp(observer);
             Assert.All(Hosts, host => Assert.Contains("=4294967296", host.Root("pgrep -ax etcd"), StringComparison.Ordinal));
         }
     }
@@ -56,13 +56,13 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     public async Task A_member_that_runs_is_not_made_another_one_by_its_topology()
     {
         string[] before = [.. Hosts.Select(h => h.Processes())];
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         EtcdTopology topology = Cluster.Topology;
         foreach ((EtcdTopology changed, string refusal) in ((EtcdTopology, string)[])
             [
                 (topology with { DataDirectory = "/var/lib/etcd-other" }, "DataDirectoryMismatch,"),
                 (topology with { PeerPort = 2390 }, "LocalStateStale,"),
-                (topology with { ExtraArgs = [new EtcdNameValue("wal-dir", "/var/lib/etcd/log")] }, "MemberIdentityChanges,"),
+                (topology with { ExtraArgs = [new EtcdNameValue("wal-dir", "/var/lib/etcd/log")] }, "MemberIdentityConflict,"),
             ])
         {
             Session.Set("changed", changed);
@@ -74,7 +74,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }
 
         Assert.Equal(before, Hosts.Select(h => h.Processes()));
-        RequireUndisturbed(watch);
+        RequireUndisturbed(observer);
     }
 
     [LabFact]
@@ -83,12 +83,12 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     {
         string[] before = [.. Hosts.Select(h => h.Sha256(Manifest))];
         Session.Set("changed", Cluster.Topology with { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         ScriptResult failed = Run("$changed | Install-EtcdStaticPod -SkipFileCheck -StagingPath $staging -HealthTimeout 15", Patience);
 
-        Assert.Equal(["EtcdOldManifestBack", "MemberNotDisturbed", "MemberNotDisturbed"], failed.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]).Order(StringComparer.Ordinal));
-        RequireUp(watch);
+        Assert.Equal(["ManifestRolledBack", "MemberSkipped", "MemberSkipped"], failed.Errors.Select(e => e.FullyQualifiedErrorId.Split(',')[0]).Order(StringComparer.Ordinal));
+        RequireUp(observer);
         Assert.Equal(before, Hosts.Select(h => h.Sha256(Manifest)));
     }
 
@@ -100,7 +100,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         {
             await using (ClusterWatch two = await ClusterWatch.StartAsync([Hosts[0], Hosts[1]], Cluster.Staging))
             {
-                RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeout 3", "QuorumNotKept");
+                RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeout 3", "QuorumAtRisk");
                 RequireRefused("Uninstall-EtcdMember -Member infra0", "RemovalBreaksQuorum");
                 RequireUp(two);
             }
@@ -109,14 +109,14 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }
 
         RequireHealthy();
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (Faults.StoppedKubelet(Hosts[0]))
         {
-            RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeout 3", "QuorumNotKept");
+            RequireRefused("Restart-EtcdMember -Member infra0 -HealthTimeout 3", "QuorumAtRisk");
         }
 
         Assert.Equal(others[1], Hosts[1].Processes());
-        RequireUndisturbed(watch);
+        RequireUndisturbed(observer);
     }
 
     [LabFact]
@@ -154,13 +154,13 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public async Task Fault44_Beside_a_second_etcd_nobody_can_say_which_one_would_end()
     {
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (Faults.SecondEtcd(Hosts[1], Cluster.Topology.ImageTag!))
         {
-            ErrorRecord refused = RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumNotKept");
+            ErrorRecord refused = RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumAtRisk");
             Assert.Contains("2 etcd processes run on the host", refused.ToString(), StringComparison.Ordinal);
             Assert.Contains("second (process ", refused.ToString(), StringComparison.Ordinal);
-            RequireUndisturbed(watch);
+            RequireUndisturbed(observer);
         }
     }
 
@@ -183,12 +183,12 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
 
         try
         {
-            await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+            await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
             EtcdQuorum seen = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
-            Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.SpareFailures));
-            RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumNotKept");
+            Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
+            RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumAtRisk");
             RequireRefused("Uninstall-EtcdMember -Member infra1", "RemovalBreaksQuorum");
-            RequireUndisturbed(watch);
+            RequireUndisturbed(observer);
         }
         finally
         {
@@ -200,11 +200,11 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
     public async Task Members_are_restarted_for_real_with_the_leader_moved_away_first()
     {
         string[] before = [.. Hosts.Select(h => h.Root("pgrep -x etcd"))];
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         IReadOnlyList<EtcdMemberRestart> restarts = Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -StagingPath $staging -Confirm:$false", Patience);
 
-        RequireUp(watch);
+        RequireUp(observer);
         Assert.Equal(3, restarts.Count);
         Assert.All(Hosts.Zip(before), host => Assert.NotEqual(host.Second, host.First.Root("pgrep -x etcd")));
         string led = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single().Leader!;
@@ -222,7 +222,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         {
             foreach (string command in (string[])["Add-EtcdMember infra9=10.0.0.99", "Remove-EtcdMember -Member infra1", "Repair-EtcdMember -Member infra1", "Set-EtcdMember -Member infra1 -NewName web"])
             {
-                RequireRefused(command, "EtcdMembersUnknown");
+                RequireRefused(command, "MemberListUnavailable");
             }
         }
 
@@ -249,7 +249,7 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         }, TestContext.Current.CancellationToken);
         try
         {
-            RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 5", "QuorumNotKept");
+            RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 5", "QuorumAtRisk");
         }
         finally
         {
@@ -261,14 +261,14 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         Assert.Single(Run<EtcdMemberRestart>("$topology | Restart-EtcdMember -Member infra1 -StagingPath $staging -Confirm:$false", Patience));
     }
 
-    private static void RequireUp(ClusterWatch watch)
+    private static void RequireUp(ClusterWatch observer)
     {
-        WatchReport seen = watch.Seen();
+        WatchReport seen = observer.Seen();
         Assert.True(seen is { MinHealthy: >= 2, MinProcesses: >= 2, MostOnOneHost: 1, FailedWrites: 0 }, seen.ToString());
     }
 
-    private static void RequireUndisturbed(ClusterWatch watch)
-        => Assert.True(watch.Seen() is { MinHealthy: 3, FailedWrites: 0 }, watch.Seen().ToString());
+    private static void RequireUndisturbed(ClusterWatch observer)
+        => Assert.True(observer.Seen() is { MinHealthy: 3, FailedWrites: 0 }, observer.Seen().ToString());
 
     private ErrorRecord RequireRefused(string command, string errorId)
     {

@@ -30,7 +30,7 @@ public sealed class StaleStateTests(OwnClusters clusters)
         RequireRenewalKept(stale, colleague);
 
         colleague.Succeed("T | Uninstall-EtcdCluster; T | Restore-EtcdCluster -SnapshotPath ./snapshot.db -ClusterName \"$(T)\"");
-        HostChangingCommands.Run(stale, "infra1", Hosts, Stale, new() { ["Invoke-EtcdPlan"] = "EtcdPlanDrifted" });
+        HostChangingCommands.Run(stale, "infra1", Hosts, Stale, new() { ["Invoke-EtcdPlan"] = "PlanOutdated" });
         stale.RefreshAsAdvisedBy("T | Install-EtcdCluster");
         stale.RequireNoDrift();
     }

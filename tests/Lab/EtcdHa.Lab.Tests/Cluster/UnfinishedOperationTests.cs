@@ -22,7 +22,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         ["Optimize-EtcdDatabase"] = "-WhatIf",
         ["Register-EtcdBackupSchedule"] = "-WhatIf",
         ["Restart-EtcdMember"] = "-WhatIf",
-        ["Restore-EtcdCluster"] = "EtcdStillServes",
+        ["Restore-EtcdCluster"] = "ClusterHasQuorum",
         ["Start-EtcdMember"] = "",
         ["Stop-EtcdMember"] = "-WhatIf",
         ["Test-EtcdSnapshot"] = "-WhatIf",
@@ -54,7 +54,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         HostChangingCommands.Run(folder, "infra1", Hosts, "RestoreUnfinished", new()
         {
             ["Install-EtcdImage"] = "",
-            ["Invoke-EtcdPlan"] = "RestoreUnfinished|StagingTokenDiffers|EtcdPlanDrifted",
+            ["Invoke-EtcdPlan"] = "RestoreUnfinished|StagingTokenMismatch|PlanOutdated",
             ["Restore-EtcdCluster"] = "-WhatIf",
             ["Test-EtcdSnapshot"] = "-WhatIf",
             ["Uninstall-EtcdCluster"] = "-WhatIf",
@@ -69,7 +69,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         Parallel.ForEach(Hosts, host => host.Root("cp -a /var/tmp/restore /var/lib/etcd/"));
         Hosts[0].Ctl("ctl del kept");
         Assert.Equal("RestoreAlreadyFinished", folder.ErrorOf(Restore));
-        Assert.Equal("EtcdStillServes", folder.ErrorOf(Restore));
+        Assert.Equal("ClusterHasQuorum", folder.ErrorOf(Restore));
 
         Parallel.ForEach(Hosts, host => host.Root("cp -a /var/tmp/restore /var/lib/etcd/"));
         folder.Succeed("T | Install-EtcdCluster");
@@ -91,7 +91,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         HostChangingCommands.Run(folder, held.Name, Hosts, Unfinished, new(Unaffected)
         {
             ["Copy-EtcdClientFiles"] = "",
-            ["Invoke-EtcdPlan"] = "EtcdPlanDrifted",
+            ["Invoke-EtcdPlan"] = "PlanOutdated",
             ["Update-EtcdCluster -Undo"] = "-WhatIf",
             ["Update-EtcdExternalConfig"] = "ApiServerNotFound",
             ["Update-EtcdCertificate"] = "-WhatIf",
@@ -119,10 +119,10 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         Assert.Contains($"Add-EtcdMember 'infra3={spare.Address}'", colleague.Run("T | Install-EtcdCluster").Errors[0].ErrorDetails.RecommendedAction, StringComparison.Ordinal);
         HostChangingCommands.Run(colleague, "infra1", Hosts, Unfinished, new(Unaffected)
         {
-            ["Add-EtcdMember"] = "EtcdMembersDiffer",
+            ["Add-EtcdMember"] = "MemberListMismatch",
             ["Register-EtcdBackupSchedule"] = Unfinished,
-            ["Remove-EtcdMember"] = "EtcdMembersDiffer",
-            ["Repair-EtcdMember"] = "EtcdMembersDiffer",
+            ["Remove-EtcdMember"] = "MemberListMismatch",
+            ["Repair-EtcdMember"] = "MemberListMismatch",
             ["Uninstall-EtcdCluster"] = "RemovalBreaksQuorum",
             ["Update-EtcdExternalConfig"] = "ControlPlaneNotListed",
         });
@@ -131,7 +131,7 @@ public sealed class UnfinishedOperationTests(OwnClusters clusters)
         Assert.Equal("LocalStateStale", colleague.ErrorOf("T | Install-EtcdCluster"));
         folder.Succeed("T | Remove-EtcdMember -Member infra3");
 
-        folder.Succeed("T | Update-EtcdCertificateAuthority -Phase Trust -SkipSnapshot");
+        folder.Succeed("T | Update-EtcdCertificateAuthority -Phase TrustBoth -SkipSnapshot");
         folder.RequireNoDrift();
         HostChangingCommands.Run(colleague, "infra1", Hosts, Unfinished, new(Unaffected)
         {

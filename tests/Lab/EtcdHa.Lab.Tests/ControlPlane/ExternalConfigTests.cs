@@ -58,13 +58,13 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
             $"nft 'add table ip etcdha_test; add chain ip etcdha_test out {{ type filter hook output priority 0; }}; add rule ip etcdha_test out ip daddr {Hosts[1].Address} tcp dport 2379 reject with tcp reset'",
             "nft delete table ip etcdha_test"))
         {
-            Assert.Equal("ApiServerNotServed", IdOf(Refusal(Update)));
+            Assert.Equal("ApiServerEndpointCheckFailed", IdOf(Refusal(Update)));
         }
 
         Assert.Equal(before, Hosts[2].Fingerprint());
 
         Hosts[2].Root($"echo {Hosts[1].Address} > /run/apiserver-refuses");
-        Assert.Equal("ApiServerNotBack", IdOf(Refusal(Update + " -Timeout 10")));
+        Assert.Equal("ApiServerRestartTimeout", IdOf(Refusal(Update + " -Timeout 10")));
         Assert.Equal(manifest, Hosts[2].Root("cat " + ApiServer.Manifest));
         Hosts[2].Root("until curl -ksS https://127.0.0.1:6443/readyz | grep -q ok; do sleep 0.2; done; echo nothing > /run/apiserver-refuses; rm /etc/kubernetes/kube-apiserver.yaml.*");
 
@@ -95,7 +95,7 @@ public sealed class ExternalConfigTests(LabCluster cluster) : LabTest(cluster)
         string before = Hosts[2].Fingerprint();
 
         Assert.Equal("ApiServerUsesOtherEtcd", IdOf(Refusal(Update)));
-        Assert.Equal("ApiServerManifestForeign", IdOf(Refusal(Update + " -AllowOtherCluster")));
+        Assert.Equal("ApiServerManifestUnsupported", IdOf(Refusal(Update + " -AllowOtherCluster")));
         Assert.Equal(before, Hosts[2].Fingerprint());
     }
 

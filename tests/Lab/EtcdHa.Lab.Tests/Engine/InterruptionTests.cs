@@ -102,7 +102,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         Build();
         LoseData(_hosts[2]);
 
-        await InterruptAsync("Repair-EtcdMember -Member infra2", [0, 1], minHealthy: 2, "EtcdMemberServes");
+        await InterruptAsync("Repair-EtcdMember -Member infra2", [0, 1], minHealthy: 2, "MemberAlreadyHealthy");
     }
 
     [LabFact]
@@ -111,7 +111,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     {
         Build();
 
-        await InterruptAsync($"Add-EtcdMember infra3={_hosts[3].Address}", [0, 1], minHealthy: 2, "EtcdMemberExists");
+        await InterruptAsync($"Add-EtcdMember infra3={_hosts[3].Address}", [0, 1], minHealthy: 2, "MemberAlreadyExists");
         Assert.Equal(4, Voters());
         await InterruptAsync("Remove-EtcdMember -Member infra2", [0, 1], minHealthy: 2, "MemberNotFound");
 
@@ -214,7 +214,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
         LoseData(_hosts[1], _hosts[2]);
 
         // Once the working files are gone, the restored cluster is an ordinary healthy cluster.
-        Interrupt("Restore-EtcdCluster -FromMember infra0 -ClusterName 'infra0,infra1,infra2'", () => { }, "EtcdStillServes");
+        Interrupt("Restore-EtcdCluster -FromMember infra0 -ClusterName 'infra0,infra1,infra2'", () => { }, "ClusterHasQuorum");
 
         RequireEndState();
     }
@@ -264,10 +264,10 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     // The watched members must accept writes throughout.
     private async Task InterruptAsync(string command, int[] watched, int minHealthy, string? finishedError = null)
     {
-        await using (ClusterWatch watch = await ClusterWatch.StartAsync([.. watched.Select(i => _hosts[i])], Path.GetDirectoryName(_folder.Path)!))
+        await using (ClusterWatch observer = await ClusterWatch.StartAsync([.. watched.Select(i => _hosts[i])], Path.GetDirectoryName(_folder.Path)!))
         {
             Interrupt(command, Write, finishedError);
-            Assert.True(watch.Seen() is { FailedWrites: 0, MostOnOneHost: 1 } seen && seen.MinHealthy >= minHealthy, watch.Seen().ToString());
+            Assert.True(observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 } seen && seen.MinHealthy >= minHealthy, observer.Seen().ToString());
         }
 
         RequireEndState();
@@ -328,7 +328,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
     private void RequireEndState()
     {
         Assert.All(_folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), member => Assert.Equal(EtcdMemberState.Serving, member.State));
-        Assert.All(_folder.Succeed("T | Compare-EtcdData").As<EtcdDataComparison>(), row => Assert.Equal(EtcdDataState.Same, row.State));
+        Assert.All(_folder.Succeed("T | Compare-EtcdData").As<EtcdDataComparison>(), row => Assert.Equal(EtcdDataState.Consistent, row.State));
         Assert.Equal(_keys, _hosts[0].Ctl("ctl get acknowledged- --prefix --keys-only").Split('\n', StringSplitOptions.RemoveEmptyEntries));
         _folder.RequireNoDrift();
     }

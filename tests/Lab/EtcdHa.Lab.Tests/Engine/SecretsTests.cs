@@ -24,14 +24,14 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
         string work = clusters.Reset();
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         Prepare(work, hosts);
-        using var watch = new ProcessWatch(hosts[1]);
+        using var observer = new ProcessWatch(hosts[1]);
         using IDisposable controlPlane = hosts[2].Plant("rm -rf /etc/control-plane", "rm -rf /etc/control-plane");
         Procedure();
         PlanRunAndReport(hosts[1]);
         Failures();
         _session.Run("Stop-Transcript").RequireNoErrors();
 
-        string processes = watch.Seen();
+        string processes = observer.Seen();
         Assert.Contains("sudo -k -S", processes, StringComparison.Ordinal);
         string transcript = File.ReadAllText(Path.Combine(work, "transcript"));
         string said = string.Join('\n', [.. _said, .. _session.HostLines]);
@@ -115,7 +115,7 @@ public sealed class SecretsTests(OwnClusters clusters) : IDisposable
     // What fails says more than what works.
     private void Failures()
     {
-        Say("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "SudoPasswordWrong");
+        Say("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "SudoPasswordIncorrect");
         Say("$topology | Test-EtcdMemberFiles -StagingPath $staging -KeyPassphrase $wrong -SudoPassword $sudo @say", "Ssh");
         Say("$topology | Get-EtcdPlan -StagingPath $staging -KeyPassphrase $passphrase -SudoPassword $wrong @say", "");
         Say("$byPassword | Get-EtcdRunJournal -StagingPath $staging -Credential $wrongLogin -SudoPassword $sudo @say", "Ssh");

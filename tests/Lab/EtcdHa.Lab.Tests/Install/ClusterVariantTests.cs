@@ -78,8 +78,8 @@ public sealed class ClusterVariantTests(OwnClusters clusters)
         hosts[3].Root("mv /etc/kubernetes/manifests/etcd.yaml /root/; while pgrep -x etcd; do sleep 0.1; done");
 
         EtcdQuorum seen = session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").RequireNoErrors().As<EtcdQuorum>().Single();
-        Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.SpareFailures));
-        foreach ((string command, string errorId) in (ReadOnlySpan<(string, string)>)[("Restart-EtcdMember -HealthTimeout 2", "QuorumNotKept"), ("Uninstall-EtcdMember", "RemovalBreaksQuorum")])
+        Assert.Equal((4, 3, 3, 0), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
+        foreach ((string command, string errorId) in (ReadOnlySpan<(string, string)>)[("Restart-EtcdMember -HealthTimeout 2", "QuorumAtRisk"), ("Uninstall-EtcdMember", "RemovalBreaksQuorum")])
         {
             Assert.StartsWith(errorId + ",", session.Run($"$topology | {command} -Member infra0 -StagingPath $staging -Confirm:$false").Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
         }

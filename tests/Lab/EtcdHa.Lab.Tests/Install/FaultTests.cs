@@ -35,12 +35,12 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
     public async Task A_kubelet_as_in_life_leaves_the_host_without_etcd_for_a_while()
     {
         using IDisposable slow = Faults.KubeletAsInLife(Host);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         string manifest = Host.Root("cat " + Manifest) + "\n";
 
         Replace(manifest.Replace("snapshot-count=10000", "snapshot-count=10001", StringComparison.Ordinal));
 
-        Assert.True(watch.Seen() is { MinHealthy: 2, MinProcesses: 2, MostOnOneHost: 1, FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { MinHealthy: 2, MinProcesses: 2, MostOnOneHost: 1, FailedWrites: 0 }, observer.Seen().ToString());
         Replace(manifest);
     }
 
@@ -104,16 +104,16 @@ public sealed class FaultTests(LabCluster cluster) : LabTest(cluster)
 
     private async Task RequireAsync(Func<LabHost, IDisposable> fault, int healthy, int processes, bool hasSsh)
     {
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         using (fault(Host))
         {
             Assert.Equal(hasSsh, Host.AcceptsLogin(timeoutSec: hasSsh ? 20 : 2));
-            int writes = watch.Seen().Writes;
-            await watch.UntilAsync(now => now.MinHealthy <= healthy && now.MostOnOneHost >= processes && now.Writes > writes + 10);
+            int writes = observer.Seen().Writes;
+            await observer.UntilAsync(now => now.MinHealthy <= healthy && now.MostOnOneHost >= processes && now.Writes > writes + 10);
         }
 
         RequireHealthy();
-        WatchReport seen = watch.Seen();
+        WatchReport seen = observer.Seen();
         Assert.True(seen.MinHealthy == healthy && seen.MostOnOneHost == processes && seen is { MinProcesses: 3, FailedWrites: 0 }, seen.ToString());
     }
 }

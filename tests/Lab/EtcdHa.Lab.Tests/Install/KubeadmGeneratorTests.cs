@@ -38,7 +38,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
 
         Assert.Empty(outcome.Members);
         Assert.Equal(3, outcome.Errors.Count);
-        Assert.All(outcome.Errors, e => Assert.StartsWith("KubeadmMissing,", e.FullyQualifiedErrorId, StringComparison.Ordinal));
+        Assert.All(outcome.Errors, e => Assert.StartsWith("KubeadmNotFound,", e.FullyQualifiedErrorId, StringComparison.Ordinal));
         Assert.Equal(before, Hosts.Select(h => h.Fingerprint()));
     }
 
@@ -73,7 +73,7 @@ public sealed class KubeadmGeneratorTests(LabCluster cluster) : LabTest(cluster)
     {
         using (Host.Plant(Plant, Undo))
         {
-            EtcdContainerImage image = Run<EtcdContainerImage>(
+            EtcdImageReference image = Run<EtcdImageReference>(
                 $"Get-EtcdImage -From @{{ HostName = '{Host.Name}'; ConfigFile = '{LabEnvironment.SshConfig}' }} -KubernetesVersion v1.99.0").Single();
 
             Assert.Equal(("registry.k8s.io/etcd:3.9.1-0", "3.9.1", "v1.99.0"), (image.Image, image.EtcdVersion, image.KubernetesVersion));

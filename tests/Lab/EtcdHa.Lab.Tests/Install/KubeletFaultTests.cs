@@ -47,7 +47,7 @@ public sealed class KubeletFaultTests(LabCluster cluster) : LabTest(cluster)
         {
             Outcome outcome = Outcome.Of(Run("$topology | Install-EtcdKubeletService -KubeletTimeout 10"));
 
-            outcome.RequireOneError("KubeletIgnoresDropIn", Host.Name);
+            outcome.RequireOneError("KubeletDropInOverridden", Host.Name);
             Assert.Contains("20-etcd-service-manager.conf", outcome.Error.ToString(), StringComparison.Ordinal);
         }
 

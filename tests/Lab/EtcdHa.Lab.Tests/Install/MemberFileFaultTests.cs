@@ -101,7 +101,7 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
 
         Outcome refused = Outcome.Of(Run("$topology | Copy-EtcdMemberFiles -StagingPath $staging"));
 
-        refused.RequireOneError("HostAuthorityDiffers", Host.Name);
+        refused.RequireOneError("HostCaMismatch", Host.Name);
         Assert.Equal([Hosts[0].Name, Hosts[2].Name], refused.Members);
         Assert.Equal(before, Host.Fingerprint());
 
@@ -120,13 +120,13 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal([false], Run<bool>($"{Check} -Quiet"));
 
         Outcome refused = Outcome.Of(Run("$topology | Install-EtcdStaticPod -StagingPath $staging"));
-        refused.RequireOneError("MemberFilesWrong", Host.Name);
+        refused.RequireOneError("MemberFilesInvalid", Host.Name);
         Assert.All(faults, fault => Assert.Contains($"{Pki}/{fault.Path}", refused.Error.ToString(), StringComparison.Ordinal));
         Assert.Equal([Hosts[0].Name, Hosts[2].Name], refused.Members);
         Assert.Equal(manifest, Host.Root("stat -c '%i %Y %s' /etc/kubernetes/manifests/etcd.yaml"));
 
-        IReadOnlyList<EtcdMemberFiles> mended = Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging");
-        EtcdMemberFiles host = Assert.Single(mended, m => m.Status != EtcdChange.Unchanged);
+        IReadOnlyList<EtcdMemberFiles> fixedByInstall = Run<EtcdMemberFiles>("$topology | Copy-EtcdMemberFiles -StagingPath $staging");
+        EtcdMemberFiles host = Assert.Single(fixedByInstall, m => m.Status != EtcdChange.Unchanged);
         Assert.Equal(Host.Name, host.Member.Name);
         Assert.All(faults, fault => Assert.Contains(host.Steps, s => s.Target == $"{Pki}/{fault.Path}" && s.Change != EtcdChange.Unchanged));
         Assert.Equal([true], Run<bool>($"{Check} -Quiet"));

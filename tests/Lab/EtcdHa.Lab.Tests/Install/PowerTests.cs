@@ -64,13 +64,13 @@ public sealed class PowerTests(LabCluster cluster) : LabTest(cluster)
         find /etc/kubernetes /etc/systemd/system/kubelet.service.d /home/ubuntu/kubeadmcfg.yaml -type f -printf '%p %m %u:%g ' -exec sh -c 'sed s/existing/new/ "$1" | sha256sum' - {} \; | sort
         """);
 
-    private static T Eventually<T>(Func<T> look, Func<T, bool> isThere)
+    private static T Eventually<T>(Func<T> facts, Func<T, bool> isThere)
     {
-        T found = look();
+        T found = facts();
         for (int i = 0; i < 20 && !isThere(found); i++)
         {
             Thread.Sleep(500);
-            found = look();
+            found = facts();
         }
 
         return found;

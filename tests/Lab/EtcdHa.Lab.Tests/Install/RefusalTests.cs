@@ -32,7 +32,7 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
         string key = Path.Combine(Cluster.Folder, "another-key");
         File.Delete(key);
         LocalProgram.Run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key], null, TimeSpan.FromSeconds(20)).RequireSuccess();
-        RequireRefused(new EtcdSshTarget(Host.Address, 22, "ubuntu") { IdentityFile = [key] }, "SshLoginRefused");
+        RequireRefused(new EtcdSshTarget(Host.Address, 22, "ubuntu") { IdentityFile = [key] }, "SshAuthenticationFailed");
     }
 
     [LabFact]
@@ -102,7 +102,7 @@ public sealed class RefusalTests(LabCluster cluster) : LabTest(cluster)
     // After three failed logins sshd closes its door to their source for a while (PerSourcePenalties); it forgets them with a restart.
     private void ForgiveFailedLogins(string id)
     {
-        if (id == "SshLoginRefused")
+        if (id == "SshAuthenticationFailed")
         {
             Host.Root("systemctl restart ssh");
         }

@@ -39,12 +39,12 @@ internal sealed class ClusterWatch : IAsyncDisposable
     /// <param name="staging">The cluster's staging folder, for the client certificate.</param>
     public static async Task<ClusterWatch> StartAsync(IReadOnlyList<LabHost> hosts, string staging)
     {
-        var watch = new ClusterWatch(hosts, staging);
-        Func<Task>[] looks = [.. watch._readers.Select(r => (Func<Task>)(() => watch.ReadAsync(r))), watch.WriteAsync, watch.CountAsync];
-        await Task.WhenAll(looks.Select(look => Task.Run(look))).ConfigureAwait(false);
-        watch._log.Begin();
-        watch._looking = Task.WhenAll(looks.Select(look => Task.Run(() => watch.RepeatAsync(look))));
-        return watch;
+        var observer = new ClusterWatch(hosts, staging);
+        Func<Task>[] allFacts = [.. observer._readers.Select(r => (Func<Task>)(() => observer.ReadAsync(r))), observer.WriteAsync, observer.CountAsync];
+        await Task.WhenAll(allFacts.Select(facts => Task.Run(facts))).ConfigureAwait(false);
+        observer._log.Begin();
+        observer._looking = Task.WhenAll(allFacts.Select(facts => Task.Run(() => observer.RepeatAsync(facts))));
+        return observer;
     }
 
     /// <summary>Looks on before anything is done to the cluster: how long writes took then stays beside what is seen afterwards.</summary>
@@ -83,12 +83,12 @@ internal sealed class ClusterWatch : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task RepeatAsync(Func<Task> look)
+    private async Task RepeatAsync(Func<Task> facts)
     {
         using var timer = new PeriodicTimer(Period);
         while (!_stop.IsCancellationRequested)
         {
-            await look().ConfigureAwait(false);
+            await facts().ConfigureAwait(false);
             Task next = timer.WaitForNextTickAsync(_stop.Token).AsTask();
             await next.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -23,7 +23,7 @@ internal static class Faults
             Firewall.DropBetweenHosts($"ip daddr {host.Address} tcp dport {{ 2379, 2380 }}"),
             Firewall.DropBetweenHosts($"ip saddr {host.Address} tcp dport {{ 2379, 2380 }}"),
         ];
-        return new PlantedFault(() => Array.ForEach(closed, way => way.Dispose()));
+        return new PlantedFault(() => Array.ForEach(closed, path => path.Dispose()));
     }
 
     /// <summary>The kubelet is stopped; etcd runs on.</summary>

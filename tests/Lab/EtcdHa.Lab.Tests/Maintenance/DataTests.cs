@@ -11,18 +11,18 @@ public sealed class DataTests(LabCluster cluster) : LabTest(cluster)
     public async Task A_database_is_defragmented_while_etcd_runs_or_is_stopped_for_it_and_no_write_fails()
     {
         const string Optimize = "$topology | Optimize-EtcdDatabase -MinimumFree 0 -MinimumFreePercent 0 -Pause 0 -StagingPath $staging -Confirm:$false";
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
 
         EtcdDefragmentation online = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Member {Hosts[0].Name}", Patience));
         string before = Hosts[1].Processes();
         EtcdDefragmentation offline = Assert.Single(Run<EtcdDefragmentation>($"{Optimize} -Offline -Member {Hosts[1].Name}", Patience));
 
-        Assert.True(watch.Seen() is { FailedWrites: 0, MostOnOneHost: 1 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MostOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Equal((EtcdChange.Updated, EtcdChange.Updated), (online.Status, offline.Status));
         Assert.NotEqual(before, Hosts[1].Processes());
         Hosts[1].Root("test -z \"$(ls /var/lib/etcdha | grep defrag)\"");
         Assert.Empty(Run<EtcdAlarm>("$topology | Get-EtcdAlarm -StagingPath $staging"));
-        Assert.All(Run<EtcdDataComparison>("$topology | Compare-EtcdData -StagingPath $staging"), row => Assert.Equal(EtcdDataState.Same, row.State));
+        Assert.All(Run<EtcdDataComparison>("$topology | Compare-EtcdData -StagingPath $staging"), row => Assert.Equal(EtcdDataState.Consistent, row.State));
 
         ILookup<EtcdMetric, EtcdMeasurement> measured = Run<EtcdMeasurement>("$topology | Measure-EtcdCluster -StagingPath $staging").ToLookup(m => m.Metric);
         Assert.Equal(Enum.GetValues<EtcdMetric>(), measured.Select(m => m.Key).Order());

@@ -11,7 +11,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
     public async Task Fault20_A_learner_that_never_starts_is_shown_and_removed_by_its_ID_and_no_write_fails()
     {
         Assert.All(Members(), m => Assert.Equal((EtcdMemberState.Serving, EtcdContainerState.Running, EtcdDataOwner.ThisMember), (m.State, m.Container, m.Data)));
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         string id = Etcdctl.AddMember(Hosts[0], Cluster.Topology, "other", "https://10.0.0.99:2380");
 
         EtcdMemberStatus other = Assert.Single(Members(), m => m.State != EtcdMemberState.Serving);
@@ -19,15 +19,15 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         string removes = $"Remove-EtcdMember -MemberId {id}";
         Assert.Contains(removes, other.Remedy, StringComparison.Ordinal);
         Assert.Contains(removes, Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging")).Expected, StringComparison.Ordinal);
-        Assert.Equal("EtcdMemberIdInTopology", Refusal($"Remove-EtcdMember -MemberId {Members()[0].MemberId}"));
+        Assert.Equal("MemberIdInTopology", Refusal($"Remove-EtcdMember -MemberId {Members()[0].MemberId}"));
 
         Assert.Empty(Run<object>($"$topology | {removes} -StagingPath $staging -WhatIf"));
         EtcdMembershipChange left = Assert.Single(Run<EtcdMembershipChange>($"$topology | {removes} -StagingPath $staging -Confirm:$false"));
 
-        Assert.Equal((EtcdMembershipStatus.Left, 3, 3), (left.Status, left.Voters, left.Serving));
+        Assert.Equal((EtcdMembershipStatus.Removed, 3, 3), (left.Status, left.Voters, left.Serving));
         Assert.Equal(Hosts.Select(h => h.Name), Members().Select(m => m.Name));
-        Assert.Equal("EtcdMemberIdUnknown", Refusal(removes));
-        Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.Equal("MemberIdNotFound", Refusal(removes));
+        Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
     }
 
     [LabFact]
@@ -39,17 +39,17 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         LabHost host = Hosts.Single(h => h.Name == leader.Name);
         LabHost[] others = [.. Hosts.Where(h => h != host)];
         string manifest = host.Root($"stat -c '%a %u %i' {Manifest}; sha256sum {Manifest}");
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(others, Cluster.Staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(others, Cluster.Staging);
 
         EtcdMemberStatus stopped = Single($"Stop-EtcdMember -Member {host.Name} -Confirm:$false");
         Assert.Equal((EtcdMemberState.Stopped, EtcdContainerState.Absent), (stopped.State, stopped.Container));
-        Assert.Equal("QuorumNotKept", Refusal($"Stop-EtcdMember -Member {others[0].Name} -HealthTimeout 2"));
+        Assert.Equal("QuorumAtRisk", Refusal($"Stop-EtcdMember -Member {others[0].Name} -HealthTimeout 2"));
 
         // It is told, and nothing starts it unasked.
         EtcdDifference difference = Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging"));
         Assert.Contains("stopped by Stop-EtcdMember", difference.Actual, StringComparison.Ordinal);
-        Assert.Equal("EtcdMemberStopped", Refusal("Install-EtcdCluster"));
-        Assert.Equal("EtcdMemberStopped", Refusal($"Restart-EtcdMember -Member {host.Name}"));
+        Assert.Equal("MemberStopped", Refusal("Install-EtcdCluster"));
+        Assert.Equal("MemberStopped", Refusal($"Restart-EtcdMember -Member {host.Name}"));
         LabEnvironment.Lab("off", host.Name);
         LabEnvironment.Lab("on", host.Name);
         host.Root("for try in $(seq 100); do if systemctl -q is-active kubelet; then break; fi; sleep 0.2; done; sleep 3; if pgrep -x etcd; then exit 1; fi");
@@ -63,7 +63,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 
         Assert.Equal((host.Name, EtcdMemberState.Serving, leader.MemberId), (started.Name, started.State, started.MemberId));
         Assert.Equal(manifest, host.Root($"stat -c '%a %u %i' {Manifest}; sha256sum {Manifest}"));
-        Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         Assert.Empty(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging"));
     }
 

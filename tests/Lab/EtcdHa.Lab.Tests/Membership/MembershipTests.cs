@@ -16,7 +16,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[1], hosts[2]], staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[1], hosts[2]], staging);
 
         RequireWhatIf(session, $"Add-EtcdMember infra3={hosts[3].Address}", "promote-learner", hosts);
         EtcdMembershipChange joined = Change(session, $"Add-EtcdMember infra3={hosts[3].Address}");
@@ -29,8 +29,8 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Contains("received signal", log, StringComparison.Ordinal);
 
         Assert.Equal((EtcdMembershipStatus.Joined, 4, 4), (joined.Status, joined.Voters, joined.Serving));
-        Assert.Equal((EtcdMembershipStatus.Left, 3, 3), (left.Status, left.Voters, left.Serving));
-        Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.Equal((EtcdMembershipStatus.Removed, 3, 3), (left.Status, left.Voters, left.Serving));
+        Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         Assert.Equal(["infra1", "infra2", "infra3"], left.Topology.Members.Select(m => m.Name));
 
         // The removed member had the CA key (K8).
@@ -60,7 +60,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         string error = Refusal(session, "Remove-EtcdMember -Member infra2 -HealthTimeout 15");
 
         await failure;
-        Assert.Contains(error, (string[])["QuorumNotKept", "EtcdMembersNotChanged"]);
+        Assert.Contains(error, (string[])["QuorumAtRisk", "MembershipChangeFailed"]);
         Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.Serving, TimeSpan.FromMinutes(1)));
     }
 
@@ -84,7 +84,7 @@ public sealed class MembershipTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         using LabSession session = Begin(hosts.Take(1), out string staging);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[0]], staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0]], staging);
 
         foreach (LabHost host in hosts.Skip(1))
         {
@@ -97,11 +97,11 @@ public sealed class MembershipTests(OwnClusters clusters)
         foreach (LabHost host in new[] { hosts[4], hosts[1] })
         {
             EtcdMembershipChange left = Change(session, "Remove-EtcdMember -Member " + host.Name);
-            Assert.Equal((EtcdMembershipStatus.Left, host.Name), (left.Status, left.Member.Name));
+            Assert.Equal((EtcdMembershipStatus.Removed, host.Name), (left.Status, left.Member.Name));
             host.Root("if pgrep -x etcd; then exit 1; fi; test ! -e /etc/kubernetes/manifests/etcd.yaml && test ! -e /var/lib/etcd/member");
         }
 
-        Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         Assert.Equal(["infra0", "infra2", "infra3"], topology.Members.Select(m => m.Name));
         Assert.Equal(3, Etcdctl.Json(hosts[0], topology, $"https://{hosts[0].Address}:2379", "endpoint health --cluster").Count);
@@ -118,14 +118,14 @@ public sealed class MembershipTests(OwnClusters clusters)
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
-        await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging);
 
         const string Manifest = "/etc/kubernetes/manifests/etcd.yaml";
         hosts[2].Root($"mv {Manifest} /root/; while pgrep -x etcd; do sleep 0.1; done; rm -rf /var/lib/etcd/member; mv /root/etcd.yaml {Manifest}");
         session.Set("new", $"{hosts[3].Name}={hosts[3].Address}");
-        Assert.Equal("QuorumNotKept", Refusal(session, "Add-EtcdMember $new -HealthTimeout 3"));
-        Assert.Equal("EtcdMemberServes", Refusal(session, "Repair-EtcdMember -Member infra0"));
-        Assert.Equal("QuorumNotKept", Refusal(session, "Remove-EtcdMember -Member infra0 -HealthTimeout 3"));
+        Assert.Equal("QuorumAtRisk", Refusal(session, "Add-EtcdMember $new -HealthTimeout 3"));
+        Assert.Equal("MemberAlreadyHealthy", Refusal(session, "Repair-EtcdMember -Member infra0"));
+        Assert.Equal("QuorumAtRisk", Refusal(session, "Remove-EtcdMember -Member infra0 -HealthTimeout 3"));
 
         string old = Id(session, "infra2");
         Assert.Equal(EtcdMemberState.DataLost, State(session, "infra2"));
@@ -140,10 +140,10 @@ public sealed class MembershipTests(OwnClusters clusters)
         await Task.Delay(TimeSpan.FromSeconds(6), TestContext.Current.CancellationToken);
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member remove " + replaced.MemberId);
         Assert.Equal(EtcdMemberState.Removed, State(session, "infra2"));
-        Assert.Equal("EtcdMemberNotStartable", Refusal(session, "Start-EtcdMember -Member infra2"));
+        Assert.Equal("MemberNotStartable", Refusal(session, "Start-EtcdMember -Member infra2"));
         Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Serving);
 
-        Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
@@ -158,13 +158,13 @@ public sealed class MembershipTests(OwnClusters clusters)
         string known = staging + ".known_hosts";
         File.WriteAllText(known, File.ReadAllText(LabEnvironment.KnownHosts).Replace(hosts[1].Address + ",", $"{hosts[1].Address},{Address},", StringComparison.Ordinal));
         session.Set("topology", topology with { Ssh = topology.Ssh with { KnownHostsFile = [known] } });
-        await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[0], hosts[2]], staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0], hosts[2]], staging);
         string id = Id(session, "infra1");
 
         using IDisposable second = hosts[1].Plant($"ip addr add {Address}/24 dev eth0", $"ip addr del {Address}/24 dev eth0");
         using (Firewall.DropBetweenHosts($"ip saddr {hosts[2].Address} ip daddr {Address} tcp dport 2380"))
         {
-            Assert.Equal("HostNotFit", Refusal(session, $"Set-EtcdMember -Member infra1 -Address {Address}"));
+            Assert.Equal("PreflightFailed", Refusal(session, $"Set-EtcdMember -Member infra1 -Address {Address}"));
         }
 
         Assert.Contains(hosts[1].Address, Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member list"), StringComparison.Ordinal);
@@ -177,7 +177,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         Assert.Equal((EtcdMembershipStatus.Renamed, id, 3), (renamed.Status, renamed.MemberId, renamed.Serving));
         Assert.Equal(["etcd-b", "infra0", "infra2", "pki"], Directory.GetDirectories(staging).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 
-        Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: 2 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: 2 }, observer.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
@@ -188,7 +188,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         using LabSession session = Begin(hosts.Take(3), out string staging);
         session.Run("$topology | Move-EtcdLeader -To infra0 -StagingPath $staging -Confirm:$false");
-        await using (ClusterWatch watch = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging))
+        await using (ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging))
         {
             LabEnvironment.Lab("cut", hosts[2].Name);
             LabEnvironment.Lab("on", hosts[2].Name);
@@ -209,7 +209,7 @@ public sealed class MembershipTests(OwnClusters clusters)
             hosts[3].Root("rm /etc/kubernetes/manifests/etcd.yaml; while pgrep -x etcd; do sleep 0.1; done");
             Assert.Equal(3, Change(session, $"Repair-EtcdMember -Member infra2 -Address {hosts[4].Address}").Serving);
             hosts[3].Root("test ! -e /var/lib/etcd/member && test ! -e /etc/kubernetes/pki/etcd/peer.key");
-            Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+            Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         }
 
         Etcdctl.RequireSameData(hosts[4], session.Get<EtcdTopology>("topology").Single());
@@ -223,7 +223,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(4);
         using LabSession session = Begin(hosts.Take(3), out string staging);
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
-        await using ClusterWatch watch = await ClusterWatch.StartAsync([.. hosts.Take(3)], staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync([.. hosts.Take(3)], staging);
         session.Set("new", new EtcdMember(hosts[3].Name, hosts[3].Address) { ExtraArgs = [new EtcdNameValue("heartbeat-interval", "99999999")] });
 
         ScriptResult failed = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false -HealthTimeout 15 -CatchUpTimeout 15", Patience);
@@ -235,7 +235,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         session.Set("new", $"{hosts[3].Name}={hosts[3].Address}");
         Assert.Equal(4, Change(session, "Add-EtcdMember $new").Serving);
-        Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: 3 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: 3 }, observer.Seen().ToString());
     }
 
     [LabFact]
@@ -247,7 +247,7 @@ public sealed class MembershipTests(OwnClusters clusters)
         EtcdTopology topology = session.Get<EtcdTopology>("topology").Single();
         string id = Id(session, "infra2");
         session.Run("$topology | Stop-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
-        await using ClusterWatch watch = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync([hosts[0], hosts[1]], staging);
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "member remove " + id);
         Etcdctl.AddMember(hosts[0], topology, "infra2", $"https://{hosts[2].Address}:2380");
         hosts[2].Root("""
@@ -258,9 +258,9 @@ public sealed class MembershipTests(OwnClusters clusters)
             until grep -qs 'member count is unequal' /var/log/pods/*/etcd/*.log; do sleep 0.2; done
             """);
 
-        Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.FailsToJoin, TimeSpan.FromMinutes(1)));
+        Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.JoinFailed, TimeSpan.FromMinutes(1)));
         Assert.Equal(3, Change(session, "Repair-EtcdMember -Member infra2").Serving);
-        Assert.True(watch.Seen() is { FailedWrites: 0 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
     }
 
     // All three of the topology serve, and none of them can be missed.
@@ -275,14 +275,14 @@ public sealed class MembershipTests(OwnClusters clusters)
         using IDisposable fourth = Faults.Unplugged(hosts[3]), fifth = Faults.Unplugged(hosts[4]);
         session.Set("topology", topology with { Members = [.. topology.Members.Take(3)], ExtraArgs = [new("max-snapshots", "3")] });
         string[] before = [.. known.Select(h => h.Processes())];
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(known, staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(known, staging);
 
-        Assert.Equal("QuorumNotKept", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeout 2"));
+        Assert.Equal("QuorumAtRisk", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeout 2"));
         Assert.Equal("LocalStateStale", Refusal(session, "Install-EtcdStaticPod -Member infra1 -SkipFileCheck -HealthTimeout 2"));
         Assert.NotEmpty(Refusal(session, "Install-EtcdCluster -Member infra1 -SkipHostCheck -HealthTimeout 2"));
 
         Assert.Equal(before, known.Select(h => h.Processes()));
-        Assert.True(watch.Seen() is { FailedWrites: 0, MinProcesses: 5 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinProcesses: 5 }, observer.Seen().ToString());
     }
 
     // The members hang in turn for longer than an election takes.
@@ -302,7 +302,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         using (IDisposable first = Hang(hosts[0]), second = Hang(hosts[1]), third = Hang(hosts[2]))
         {
-            Assert.Equal("QuorumNotKept", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeout 10"));
+            Assert.Equal("QuorumAtRisk", Refusal(session, "Restart-EtcdMember -Member infra1 -HealthTimeout 10"));
         }
 
         Assert.Equal(before, hosts[1].Processes());
@@ -315,14 +315,14 @@ public sealed class MembershipTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, out string staging, "-ExtraArg auto-compaction-retention=300ms");
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         EtcdDataComparison[] rows =
             [.. session.Run("1..40 | ForEach-Object { $topology | Compare-EtcdData -StagingPath $staging }", Patience).As<EtcdDataComparison>()];
 
         Assert.True(rows.DistinctBy(r => r.CompactRevision).Count() > 3);
-        Assert.Contains(rows, r => r.State == EtcdDataState.Same);
-        Assert.All(rows, r => Assert.True(r.State is EtcdDataState.Same or EtcdDataState.Unknown, r.Finding));
+        Assert.Contains(rows, r => r.State == EtcdDataState.Consistent);
+        Assert.All(rows, r => Assert.True(r.State is EtcdDataState.Consistent or EtcdDataState.Unknown, r.Finding));
     }
 
     [LabFact]
@@ -335,18 +335,18 @@ public sealed class MembershipTests(OwnClusters clusters)
         string put = $"podman exec -i etcd-etcd etcdctl --endpoints=https://{hosts[0].Address}:2379 --cacert=/etc/kubernetes/pki/etcd/ca.crt"
             + " --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key put";
         hosts[0].Root($"for i in $(seq 200); do head -c 750000 /dev/urandom | base64 -w0 | {put} big/$i >/dev/null; done", timeoutSec: 600);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync([.. hosts.Take(3)], staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync([.. hosts.Take(3)], staging);
         using IDisposable slow = Firewall.DropBetweenHosts($"ip daddr {hosts[3].Address} limit rate over 4 mbytes/second burst 512 kbytes");
 
         session.Set("new", $"{hosts[3].Name}={hosts[3].Address}");
         ScriptResult added = session.Run("$topology | Add-EtcdMember $new -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
         EtcdMembershipChange joined = Assert.Single(added.As<EtcdMembershipChange>());
 
-        TestContext.Current.TestOutputHelper?.WriteLine($"{joined.Duration}; {watch.Seen()}");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{joined.Duration}; {observer.Seen()}");
         Assert.Equal((4, 4), (joined.Voters, joined.Serving));
         Assert.Contains(added.Progress, p => $"{p.StatusDescription} {p.CurrentOperation}".Contains("Receiving data: ", StringComparison.Ordinal));
         Assert.Equal("200", hosts[3].Ctl("ctl get big/ --prefix --keys-only --consistency=s | grep -c big"));
-        Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: 3 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: 3 }, observer.Seen().ToString());
     }
 
     [LabFact]
@@ -368,9 +368,9 @@ public sealed class MembershipTests(OwnClusters clusters)
         const string Alarms = "$topology | Get-EtcdAlarm -StagingPath $staging -ErrorAction Ignore";
         session.Run($"while (-not ({Alarms})) {{ Start-Sleep 1 }}", Patience).RequireNoErrors();
         Assert.Empty(session.Run("$topology | Clear-EtcdAlarm -StagingPath $staging -WhatIf").RequireNoErrors().Output);
-        Assert.Equal("EtcdDataDiffers", Refusal(session, "Clear-EtcdAlarm"));
+        Assert.Equal("DataInconsistent", Refusal(session, "Clear-EtcdAlarm"));
 
-        Assert.Equal(3, Change(session, "Compare-EtcdData -StagingPath $staging | Where-Object State -EQ Differs | Repair-EtcdMember").Serving);
+        Assert.Equal(3, Change(session, "Compare-EtcdData -StagingPath $staging | Where-Object State -EQ Inconsistent | Repair-EtcdMember").Serving);
 
         Assert.Empty(session.Run(Alarms).RequireNoErrors().Output);
         Etcdctl.Run(hosts[0], topology, $"https://{hosts[0].Address}:2379", "put fault again");

@@ -164,7 +164,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
 
     [LabTheory]
     [InlineData("systemctl mask kubelet", "systemctl unmask kubelet", "KubeletMasked")]
-    [InlineData("mv /usr/bin/kubelet /usr/bin/kubelet.away", "mv /usr/bin/kubelet.away /usr/bin/kubelet", "KubeletProgramMissing")]
+    [InlineData("mv /usr/bin/kubelet /usr/bin/kubelet.away", "mv /usr/bin/kubelet.away /usr/bin/kubelet", "KubeletBinaryNotFound")]
     public void Fault26_No_kubelet_to_configure(string fault, string undo, string errorId)
     {
         using IDisposable broken = Host.Plant(fault + " 2>/dev/null", undo + " 2>/dev/null");
@@ -177,7 +177,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
         Assert.All(Check().Where(r => r.Check == EtcdHostCheckKind.Kubeadm), r => Assert.Equal(EtcdCheckSeverity.Information, r.Severity));
         using IDisposable other = Host.Plant("printf '#!/bin/sh\\necho v1.30.14\\n' > /usr/local/bin/kubeadm; chmod 755 /usr/local/bin/kubeadm", "rm -f /usr/local/bin/kubeadm");
         EtcdHostCheck[] rows = [.. Check("-SkipDiskLatency -Generator Kubeadm").Where(r => r.Check == EtcdHostCheckKind.Kubeadm)];
-        Assert.Equal(["KubeadmMissing", null, "KubeadmMissing"], rows.Select(r => r.ErrorId));
+        Assert.Equal(["KubeadmNotFound", null, "KubeadmNotFound"], rows.Select(r => r.ErrorId));
         Assert.Equal((EtcdCheckSeverity.Warning, "v1.30.14"), (rows[1].Severity, rows[1].Value));
     }
 

@@ -25,23 +25,23 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
 
         // Not disposed: the restore writes the staged topology, and the folder belongs to this test.
         _ = StagedTopologyFile.WithControlPlane(_session.Get<string>("staging").Single(), _hosts[0]);
-        Assert.Equal("EtcdStillServes", Refusal("-FromMember infra0"));
-        Assert.Equal("ClusterNameWrong", Refusal("-FromMember infra0", "another"));
+        Assert.Equal("ClusterHasQuorum", Refusal("-FromMember infra0"));
+        Assert.Equal("ClusterNameMismatch", Refusal("-FromMember infra0", "another"));
 
         long seen = Watch(from: 1);
         using (Faults.WithoutSsh(_hosts[1]))
         using (Faults.WithoutSsh(_hosts[2]))
         {
-            Assert.Equal("HostMayServe", Refusal("-FromMember infra0 -LostMember infra2"));
+            Assert.Equal("RestoreHostUnreachable", Refusal("-FromMember infra0 -LostMember infra2"));
             Assert.Equal("RestoreWithoutQuorum", Refusal("-FromMember infra0 -LostMember infra1, infra2"));
         }
 
         Wipe(_hosts[2]);
         End(_hosts[1]);
-        Assert.Equal("EtcdMayServe", Refusal("-FromMember infra0"));
+        Assert.Equal("QuorumRecoverable", Refusal("-FromMember infra0"));
         Wipe(_hosts[1]);
-        Assert.Equal([(EtcdRecoveryWay.RestoreFromMember, "infra0"), (EtcdRecoveryWay.None, "infra1"), (EtcdRecoveryWay.None, "infra2")], Ways());
-        Assert.Equal("SurvivorWithoutData", Refusal("-FromMember infra1"));
+        Assert.Equal([(EtcdRecoveryMethod.RestoreFromMember, "infra0"), (EtcdRecoveryMethod.None, "infra1"), (EtcdRecoveryMethod.None, "infra2")], Ways());
+        Assert.Equal("SurvivorDataMissing", Refusal("-FromMember infra1"));
         Assert.Empty(Restore("-FromMember infra0 -WhatIf").Output);
         Assert.Contains("outage", _session.HostLines[^1], StringComparison.Ordinal);
         EtcdClusterRestore restored = Assert.Single(Restore("-FromMember infra0").As<EtcdClusterRestore>());
@@ -71,7 +71,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         string staging = _session.Get<string>("staging").Single();
         Wipe([.. _hosts]);
 
-        Assert.Equal((EtcdRecoveryWay.RestoreFromSnapshot, staging + ".db"), Ways($"-SnapshotPath '{staging}.db'").First());
+        Assert.Equal((EtcdRecoveryMethod.RestoreFromSnapshot, staging + ".db"), Ways($"-SnapshotPath '{staging}.db'").First());
 
         string script = staging + ".ps1";
         File.WriteAllText(script, $$"""
@@ -98,7 +98,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal("snapshot", Etcdctl(restored.Topology, "get kept --print-value-only"));
         Assert.Equal("", Etcdctl(restored.Topology, "alarm list"));
         ScriptResult compared = _session.Run("$topology | Compare-EtcdData -StagingPath $staging").RequireNoErrors();
-        Assert.Equal(3, compared.As<EtcdDataComparison>().Count(row => row.State == EtcdDataState.Same));
+        Assert.Equal(3, compared.As<EtcdDataComparison>().Count(row => row.State == EtcdDataState.Consistent));
         Assert.True(restored.Revision >= restored.RestoredRevision + 1_000_000_000, $"{restored.Revision} after {restored.RestoredRevision}");
     }
 
@@ -111,7 +111,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Wipe(_hosts[1], _hosts[2]);
         string manifest = _hosts[0].Sha256("/etc/kubernetes/manifests/etcd.yaml");
 
-        Assert.Equal("RestoreKeepsRevision", Refusal("-FromMember infra0"));
+        Assert.Equal("RevisionBumpUnsupported", Refusal("-FromMember infra0"));
         Assert.Equal(manifest, _hosts[0].Sha256("/etc/kubernetes/manifests/etcd.yaml"));
         ScriptResult result = Restore("-FromMember infra0 -AllowOldRevision");
 
@@ -154,8 +154,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         long seen = Revision(topology);
         Wipe([.. _hosts]);
         File.WriteAllBytes(snapshot, File.ReadAllBytes(snapshot)[..^32]);
-        Assert.Equal("SnapshotNotFit", Refusal($"-SnapshotPath '{snapshot}'"));
-        Assert.Equal("SnapshotNotFit", Refusal($"-SnapshotPath '{snapshot}' -AllowForeignSnapshot"));
+        Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}'"));
+        Assert.Equal("SnapshotRejected", Refusal($"-SnapshotPath '{snapshot}' -AllowForeignSnapshot"));
         RequireWhole(Assert.Single(Restore($"-SnapshotPath '{snapshot}' -SkipHashCheck").As<EtcdClusterRestore>()));
         Assert.True(Watch(from: 1) > seen);
     }
@@ -173,7 +173,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         const string Import = "$topology = Import-EtcdTopology \"$staging.yaml\"";
         _session.Run($"$topology | Export-EtcdTopology -Path \"$staging.yaml\"; {Import}").RequireNoErrors();
 
-        Assert.Equal("RestoredWithoutSpace", Refusal("-FromMember infra0"));
+        Assert.Equal("RestoreQuotaExceeded", Refusal("-FromMember infra0"));
 
         Assert.NotEmpty(_session.Run($"{Import}; $topology | Get-EtcdAlarm -StagingPath $staging").RequireNoErrors().Output);
         _session.Set("topology", _session.Get<EtcdTopology>("topology").Single() with { ExtraArgs = [] });
@@ -232,9 +232,9 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         {
             Task<string?> line = client.StandardOutput.ReadLineAsync();
             Assert.True(line.Wait(Patience), "the client saw nothing");
-            JsonElement told = JsonDocument.Parse(line.Result!).RootElement;
-            long compacted = told.GetProperty("CompactRevision").GetInt64();
-            return compacted > 0 ? compacted : told.GetProperty("Events")[0].GetProperty("kv").GetProperty("mod_revision").GetInt64();
+            JsonElement reported = JsonDocument.Parse(line.Result!).RootElement;
+            long compacted = reported.GetProperty("CompactRevision").GetInt64();
+            return compacted > 0 ? compacted : reported.GetProperty("Events")[0].GetProperty("kv").GetProperty("mod_revision").GetInt64();
         }
         finally
         {
@@ -242,8 +242,8 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         }
     }
 
-    private IEnumerable<(EtcdRecoveryWay, string)> Ways(string parameters = "")
-        => _session.Run($"$topology | Get-EtcdRecoveryOption -StagingPath $staging {parameters}").RequireNoErrors().As<EtcdRecoveryOption>().Select(o => (o.Way, o.Source));
+    private IEnumerable<(EtcdRecoveryMethod, string)> Ways(string parameters = "")
+        => _session.Run($"$topology | Get-EtcdRecoveryOption -StagingPath $staging {parameters}").RequireNoErrors().As<EtcdRecoveryOption>().Select(o => (o.Method, o.Source));
 
     private ScriptResult Run(string parameters, string name)
         => _session.Run($"$topology | Restore-EtcdCluster {parameters} -ClusterName '{name}' -StagingPath $staging -Confirm:$false", Patience);

@@ -38,9 +38,9 @@ public sealed class JumpHostTests : LabTest
     [LabFact]
     public void Their_health_is_seen_through_it_and_from_it()
     {
-        foreach (string way in (string[])["-ThroughSsh", "-From $hop"])
+        foreach (string path in (string[])["-ThroughSsh", "-From $hop"])
         {
-            IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>($"$behind | Test-EtcdClusterHealth -StagingPath $staging {way} -CommandTimeout 20");
+            IReadOnlyList<EtcdEndpointHealth> rows = Run<EtcdEndpointHealth>($"$behind | Test-EtcdClusterHealth -StagingPath $staging {path} -CommandTimeout 20");
 
             Assert.Equal(Hosts.Select(h => h.Name), rows.Select(r => r.Member!.Name));
             Assert.All(rows, row => Assert.True(row.Healthy, row.Error));

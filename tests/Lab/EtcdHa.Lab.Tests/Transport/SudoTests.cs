@@ -16,7 +16,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
     public void Every_step_works_with_a_sudo_that_asks_for_a_password()
     {
         Use(LabEnvironment.OperatorPassword);
-        using var watch = new ProcessWatch(Host);
+        using var observer = new ProcessWatch(Host);
         Assert.All(Run<EtcdKubeletService>("$other | Install-EtcdKubeletService"), r => Assert.Equal(EtcdChange.Unchanged, r.Status));
         Assert.Equal(3, Run<EtcdMemberFiles>("$other | Copy-EtcdMemberFiles -StagingPath $staging").Count);
         Assert.All(Run<EtcdFileCheck>(Look), r => Assert.True(r.Passed, string.Join(", ", r.Findings)));
@@ -24,7 +24,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal("operator:operator", Host.Root("stat -c %U:%G /home/operator/kubeadmcfg.yaml; rm /home/operator/kubeadmcfg.yaml"));
 
         // While all this ran, no process of the host showed the password, and no log has it.
-        string seen = watch.Seen();
+        string seen = observer.Seen();
         Assert.Contains("sudo -k -S", seen, StringComparison.Ordinal);
         IEnumerable<string> secrets = Secrets.OfPassword(LabEnvironment.OperatorPassword);
         Secrets.RequireAbsent("a process", seen, secrets);
@@ -105,12 +105,12 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
             END
             """, "faillock --user operator --reset; cp /run/lab-pam-sudo /etc/pam.d/sudo");
         using IDisposable planted = Plant(sudoers);
-        using var watch = new ProcessWatch(Host);
-        RequireRefused("wrong-s3cret", "SudoPasswordWrong");
+        using var observer = new ProcessWatch(Host);
+        RequireRefused("wrong-s3cret", "SudoPasswordIncorrect");
 
         // One command, one attempt.
         Assert.Equal("1", Host.Root("faillock --user operator | grep -c sudo"));
-        Secrets.RequireAbsent("a process", watch.Seen(), Secrets.OfPassword("wrong-s3cret"));
+        Secrets.RequireAbsent("a process", observer.Seen(), Secrets.OfPassword("wrong-s3cret"));
         Secrets.RequireAbsent("a log", Host.Root("journalctl --no-pager -q -o cat"), Secrets.OfPassword("wrong-s3cret"));
     }
 
@@ -120,7 +120,7 @@ public sealed class SudoTests(LabCluster cluster) : LabTest(cluster)
         using IDisposable planted = Host.Plant(
             "cp /etc/pam.d/sudo /run/lab-pam-sudo; sed -i '1i account [success=ignore default=die] pam_succeed_if.so quiet user != operator' /etc/pam.d/sudo",
             "cp /run/lab-pam-sudo /etc/pam.d/sudo");
-        RequireRefused(LabEnvironment.OperatorPassword, "SudoAccountRefused");
+        RequireRefused(LabEnvironment.OperatorPassword, "SudoAccountRejected");
     }
 
     private void RequireRefused(string password, string id)

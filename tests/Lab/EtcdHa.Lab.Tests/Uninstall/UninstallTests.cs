@@ -61,7 +61,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         Assert.StartsWith("DataDirectoryStale,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("/var/lib/etcd holds the data of member ", refused.Errors[0].ToString(), StringComparison.Ordinal);
         Assert.StartsWith(
-            "DataDirectoryForeign,",
+            "DataDirectoryNotAdoptable,",
             Assert.Single(_session.Run("$files | Install-EtcdStaticPod -Member infra1 -StaleData Adopt").Errors).FullyQualifiedErrorId,
             StringComparison.Ordinal);
         Assert.Empty(hosts[1].Root("ls /etc/kubernetes/manifests"));
@@ -90,7 +90,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         ScriptResult installed = _session.Run(Install);
 
         ErrorRecord error = Assert.Single(installed.Errors);
-        Assert.StartsWith("ClusterNotHealthy,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("ClusterUnhealthy,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Matches(@"infra2: .* \(etcd's log: .*database", error.ToString());
         Assert.Contains("database", Assert.Single(installed.As<EtcdRun>()).Reason, StringComparison.Ordinal);
 

@@ -20,10 +20,10 @@ public sealed class UpdateTests(OwnClusters clusters)
         Ask("user add root:secret");
         Ask("user grant-role root root");
         Ask("auth enable");
-        EtcdUpdateCheck[] shut = [.. session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.5.16 -StagingPath $staging").As<EtcdUpdateCheck>().Where(c => c.Severity == EtcdCheckSeverity.Error)];
-        Assert.Equal(EtcdUpdateCheckKind.Authentication, Assert.Single(shut).Check);
+        EtcdUpgradeCheck[] shut = [.. session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.5.16 -StagingPath $staging").As<EtcdUpgradeCheck>().Where(c => c.Severity == EtcdCheckSeverity.Error)];
+        Assert.Equal(EtcdUpgradeCheckKind.Authentication, Assert.Single(shut).Check);
         Ask("--user root:secret auth disable");
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         EtcdRun half = Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16 -HoldLast").Single();
         Assert.Equal(EtcdRunOutcome.Completed, half.Outcome);
@@ -31,9 +31,9 @@ public sealed class UpdateTests(OwnClusters clusters)
 
         Update(session, "Update-EtcdCluster -Undo");
         Assert.Equal(["3.4.23", "3.4.23", "3.4.23"], Versions(session));
-        Assert.Equal("EtcdUpdateWindowClosed", Refusal(session, "Update-EtcdCluster -Undo"));
+        Assert.Equal("UpgradeRollbackUnavailable", Refusal(session, "Update-EtcdCluster -Undo"));
 
-        Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
         Assert.Equal(2, Directory.GetFiles(staging, "snapshot-*.db").Length);
     }
@@ -46,17 +46,17 @@ public sealed class UpdateTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, $"-KubernetesVersion v1.31.14 -ImageTag {from}-0", out string staging);
-        await using (ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging))
+        await using (ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging))
         {
             Update(session, $"Update-EtcdCluster -EtcdVersion {to} -HoldLast");
             Assert.Equal(new[] { from, to, to }.Order(), Versions(session));
 
             Update(session, "Update-EtcdCluster -Undo");
             Assert.Equal([from, from, from], Versions(session));
-            Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
+            Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
         }
 
-        Assert.Equal("EtcdUpdateWindowClosed", Refusal(session, "Update-EtcdCluster -Undo"));
+        Assert.Equal("UpgradeRollbackUnavailable", Refusal(session, "Update-EtcdCluster -Undo"));
         Etcdctl.RequireSameData(hosts[0], session.Get<EtcdTopology>("topology").Single());
     }
 
@@ -69,16 +69,16 @@ public sealed class UpdateTests(OwnClusters clusters)
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.30 -HoldLast");
         string[] before = [.. hosts.Select(h => h.Processes())];
 
-        Assert.Equal("EtcdUpdateRefused", Refusal(session, "Update-EtcdCluster -EtcdVersion 3.6.14"));
-        Assert.Contains("enable-v2", Finding(EtcdUpdateCheckKind.Arguments), StringComparison.Ordinal);
+        Assert.Equal("UpgradeRefused", Refusal(session, "Update-EtcdCluster -EtcdVersion 3.6.14"));
+        Assert.Contains("enable-v2", Finding(EtcdUpgradeCheckKind.Arguments), StringComparison.Ordinal);
 
         session.Set("topology", session.Get<EtcdTopology>("topology").Single() with { ExtraArgs = [] });
-        Assert.Matches(@"^infra\d: 3.5.16; infra\d, infra\d: 3.5.30$", Finding(EtcdUpdateCheckKind.Version));
-        Assert.Matches(@"^from etcd 3.5.16 and 3.5.30 to 3.5.3\d, then 3.6.14", Finding(EtcdUpdateCheckKind.Way));
+        Assert.Matches(@"^infra\d: 3.5.16; infra\d, infra\d: 3.5.30$", Finding(EtcdUpgradeCheckKind.Version));
+        Assert.Matches(@"^from etcd 3.5.16 and 3.5.30 to 3.5.3\d, then 3.6.14", Finding(EtcdUpgradeCheckKind.UpgradePath));
         Assert.Equal(before, hosts.Select(h => h.Processes()));
 
-        string Finding(EtcdUpdateCheckKind kind) => session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.6.14 -StagingPath $staging")
-            .As<EtcdUpdateCheck>().First(c => c.Check == kind).Finding;
+        string Finding(EtcdUpgradeCheckKind kind) => session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.6.14 -StagingPath $staging")
+            .As<EtcdUpgradeCheck>().First(c => c.Check == kind).Finding;
     }
 
     [LabFact]
@@ -87,14 +87,14 @@ public sealed class UpdateTests(OwnClusters clusters)
     {
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts();
         using LabSession session = Begin(hosts, "-KubernetesVersion v1.31.14 -ImageTag 3.5.16-0", out string staging);
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
         const string Command = "Update-EtcdCluster -EtcdVersion 3.5.30 -KubernetesVersion v1.33.13";
 
         const string Image = "registry.k8s.io/etcd";
         using (hosts[1].Plant($"podman tag {Image}:3.5.16-0 {Image}:3.5.30-0", $"podman tag k8s.gcr.io/etcd:3.5.30-0 {Image}:3.5.30-0"))
         {
             string[] before = [.. hosts.Select(h => h.Processes())];
-            Assert.Equal("EtcdImageDiffers", Refusal(session, Command));
+            Assert.Equal("ImageDigestMismatch", Refusal(session, Command));
             Assert.Equal(before, hosts.Select(h => h.Processes()));
         }
 
@@ -102,7 +102,7 @@ public sealed class UpdateTests(OwnClusters clusters)
         Assert.Equal(["3.5.30", "3.5.30", "3.5.30"], Versions(session));
         Assert.All(hosts, host => Assert.Contains("/readyz", host.Root("cat /etc/kubernetes/manifests/etcd.yaml"), StringComparison.Ordinal));
 
-        Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
         Assert.Empty(session.Run("$topology | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().Output);
     }
 
@@ -121,11 +121,11 @@ public sealed class UpdateTests(OwnClusters clusters)
         session.Set("topology", odd);
         session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
         session.Run("$topology | Move-EtcdLeader -To infra0 -StagingPath $staging -Confirm:$false");
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
 
         const string Command = "$topology | Update-EtcdCluster -EtcdVersion 3.5.16 -StagingPath $staging -HealthTimeout 20 -Confirm:$false";
         ScriptResult paused = session.Run(Command, Patience);
-        Assert.Equal(["EtcdOldManifestBack", "EtcdUpdatePaused"], paused.ErrorIds);
+        Assert.Equal(["ManifestRolledBack", "UpgradePaused"], paused.ErrorIds);
         Assert.Equal(EtcdRunOutcome.Partial, paused.As<EtcdRun>().Single().Outcome);
         Assert.Equal(["3.4.23", "3.4.23", "3.5.16"], Versions(session));
 
@@ -138,8 +138,8 @@ public sealed class UpdateTests(OwnClusters clusters)
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16 -HoldLast");
         Update(session, "Update-EtcdCluster -EtcdVersion 3.5.16");
         Assert.Equal(["3.5.16", "3.5.16", "3.5.16"], Versions(session));
-        Assert.Equal("EtcdUpdateRefused", Refusal(session, "Update-EtcdCluster -EtcdVersion 3.4.23"));
-        Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2 }, watch.Seen().ToString());
+        Assert.Equal("UpgradeRefused", Refusal(session, "Update-EtcdCluster -EtcdVersion 3.4.23"));
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2 }, observer.Seen().ToString());
     }
 
     // Debian has no etcd 3.6, and no 3.5 from which it may follow: 3.5.30 stands for them, so that the update ends before 3.6.
@@ -161,9 +161,9 @@ public sealed class UpdateTests(OwnClusters clusters)
             session.Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false", Patience).RequireNoErrors();
         }
 
-        await using ClusterWatch watch = await ClusterWatch.StartAsync(hosts, staging);
+        await using ClusterWatch observer = await ClusterWatch.StartAsync(hosts, staging);
         const string Image = "registry.k8s.io/etcd:";
-        string found = session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.6.14 -StagingPath $staging").As<EtcdUpdateCheck>().Single(c => c.Check == EtcdUpdateCheckKind.Image).Finding;
+        string found = session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.6.14 -StagingPath $staging").As<EtcdUpgradeCheck>().Single(c => c.Check == EtcdUpgradeCheckKind.Image).Finding;
         string[] tags = [.. found.Split(Image).Skip(1).Select(t => Image + t.Split(' ')[0])];
         Assert.Equal(2, tags.Length);
         string tag = string.Join('\n', tags.Select(t => $"podman tag {Image}3.5.30-0 {t}"));
@@ -173,13 +173,13 @@ public sealed class UpdateTests(OwnClusters clusters)
 
         ScriptResult result = session.Run("$topology | Update-EtcdCluster -EtcdVersion 3.6.14 -StagingPath $staging -Confirm:$false", Patience);
         string[] errors = [.. result.ErrorIds];
-        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', result.Errors) + '\n' + string.Join('\n', result.Warnings) + '\n' + watch.Seen());
-        Assert.Equal(isThere ? "EtcdV2StoreInUse" : "EtcdUpgradeSkips", errors[0]);
-        Assert.Equal("EtcdUpdatePaused", errors[^1]);
+        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', result.Errors) + '\n' + string.Join('\n', result.Warnings) + '\n' + observer.Seen());
+        Assert.Equal(isThere ? "EtcdV2StoreInUse" : "UpgradeSkipsVersion", errors[0]);
+        Assert.Equal("UpgradePaused", errors[^1]);
         Assert.Equal(Enumerable.Repeat(isThere ? "3.5.16" : "3.5.30", 3), Versions(session));
         Assert.DoesNotContain(result.Warnings, w => w.Contains("could not check whether etcd 3.6", StringComparison.Ordinal));
         Assert.DoesNotContain(result.Warnings, w => w.Contains("Run Compare-EtcdData to compare", StringComparison.Ordinal));
-        Assert.True(watch.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, watch.Seen().ToString());
+        Assert.True(observer.Seen() is { FailedWrites: 0, MinHealthy: >= 2, MostOnOneHost: 1 }, observer.Seen().ToString());
     }
 
     private static string[] Versions(LabSession session)

@@ -57,12 +57,12 @@ internal static class SummarySection
 
     private static Markup Files(ClusterReport report)
     {
-        (int right, int all, int hosts) = (report.Summary.FilesRight, report.Files.Count, report.Summary.HostsSeen);
+        (int valid, int all, int hosts) = (report.Summary.FilesValid, report.Files.Count, report.Summary.HostsSeen);
         string where = (hosts == report.Members.Count ? "on " : $"on {hosts} of ") + ReportText.Counted(report.Members.Count, "host");
         return all == 0 ? Tile(Tone.Doubtful, "Files", "Not inspected", where)
-            : right == all && hosts == report.Members.Count ? Tile(Tone.Good, "Files", $"All {all} valid", where)
-            : right == all ? Tile(Tone.Doubtful, "Files", $"{all} valid", where)
-            : Tile(Tone.Bad, "Files", $"{all - right} of {all} invalid", where);
+            : valid == all && hosts == report.Members.Count ? Tile(Tone.Good, "Files", $"All {all} valid", where)
+            : valid == all ? Tile(Tone.Doubtful, "Files", $"{all} valid", where)
+            : Tile(Tone.Bad, "Files", $"{all - valid} of {all} invalid", where);
     }
 
     private static Markup Expiry(ReportSummary summary)

@@ -26,7 +26,7 @@ internal sealed record SshConfigQuery(string Host, string? UserName, string Loca
 internal sealed record SshConfigValue(IReadOnlyList<string> Arguments, string Path, int Line)
 {
     public string Text => Arguments[0];
-    public string Place => string.Create(CultureInfo.InvariantCulture, $"{Path}:{Line}");
+    public string Location => string.Create(CultureInfo.InvariantCulture, $"{Path}:{Line}");
     public bool IsNone => Text.Equals("none", StringComparison.OrdinalIgnoreCase);
 }
 
@@ -41,7 +41,7 @@ internal sealed class SshConfig(SshConfigQuery query)
     public List<string> Notices { get; } = [];
 
     /// <summary>The real host name in lower case: <c>HostName</c> with <c>%h</c> expanded, or else the name that was looked up.</summary>
-    public string HostName => (First("HostName") is { } value ? FillHost(value) : query.Host).ToLowerInvariant();
+    public string HostName => (First("HostName") is { } value ? ExpandHostName(value) : query.Host).ToLowerInvariant();
 
     /// <param name="keyword">The keyword, spelled as in ssh_config(5).</param>
     public SshConfigValue? First(string keyword) => All(keyword) is [var first, ..] ? first : null;
@@ -50,14 +50,14 @@ internal sealed class SshConfig(SshConfigQuery query)
     public IReadOnlyList<SshConfigValue> All(string keyword) => _values.GetValueOrDefault(keyword) ?? [];
 
     /// <summary>Whether another value for the keyword would still take effect.</summary>
-    public bool IsOpen(SshConfigKeyword keyword) =>
+    public bool AcceptsValue(SshConfigKeyword keyword) =>
         keyword.Accumulates
         || (keyword.Name is "ProxyJump" or "ProxyCommand" ? First("ProxyJump") is null && First("ProxyCommand") is null
             : First(keyword.Name) is null);
 
     public void Add(SshConfigKeyword keyword, SshConfigValue value)
     {
-        if (IsOpen(keyword))
+        if (AcceptsValue(keyword))
         {
             _values.TryAdd(keyword.Name, []);
             _values[keyword.Name].Add(value);
@@ -66,12 +66,12 @@ internal sealed class SshConfig(SshConfigQuery query)
 
     /// <summary>Expands <c>~</c>, percent tokens and <c>${NAME}</c> environment variables in a path.</summary>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a token is not supported, or a variable is not set.</exception>
-    public string FillPath(string text, SshConfigValue value, string userName, int port)
+    public string ExpandPath(string text, SshConfigValue value, string userName, int port)
     {
         string path = text == "~" || text.StartsWith("~/", StringComparison.Ordinal) || text.StartsWith("~\\", StringComparison.Ordinal)
             ? query.HomeDirectory + text[1..]
             : text;
-        return Fill(path, value, Token, query.Variable);
+        return ExpandTokens(path, value, Token, query.Variable);
 
         string? Token(char token) => token switch
         {
@@ -88,15 +88,15 @@ internal sealed class SshConfig(SshConfigQuery query)
     }
 
     /// <summary>Expands the percent tokens that describe the host.</summary>
-    /// <inheritdoc cref="FillPath"/>
-    public string Fill(string text, SshConfigValue value, string userName, int port) =>
-        Fill(text, value, token => HostToken(token, userName, port));
+    /// <inheritdoc cref="ExpandPath"/>
+    public string ExpandTokens(string text, SshConfigValue value, string userName, int port) =>
+        ExpandTokens(text, value, token => HostToken(token, userName, port));
 
     /// <param name="reason">The problem, as a sentence fragment for the error message.</param>
     public static EtcdSshConfigException Invalid(SshConfigValue value, string reason) =>
-        new(EtcdError.SshConfigInvalid, value.Place, reason) { Subject = value.Place };
+        new(EtcdError.SshConfigInvalid, value.Location, reason) { Subject = value.Location };
 
-    private static string Fill(string text, SshConfigValue value, Func<char, string?> token, Func<string, string?>? variable = null)
+    private static string ExpandTokens(string text, SshConfigValue value, Func<char, string?> token, Func<string, string?>? variable = null)
     {
         StringBuilder filled = new();
         for (int i = 0; i < text.Length; i++)
@@ -147,5 +147,5 @@ internal sealed class SshConfig(SshConfigQuery query)
         _ => null,
     };
 
-    private string FillHost(SshConfigValue value) => Fill(value.Text, value, token => token == 'h' ? query.Host : null);
+    private string ExpandHostName(SshConfigValue value) => ExpandTokens(value.Text, value, token => token == 'h' ? query.Host : null);
 }

@@ -52,11 +52,11 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     /// <summary>The jump hosts in connection order; empty for <c>none</c>; null if there is no ProxyJump.</summary>
     public IReadOnlyList<EtcdSshTarget>? JumpHosts => config.First("ProxyJump") is not { } value ? null
-        : SshConfigJump.Parse(config.Fill(value.Text, value, _userName, _port))
+        : SshConfigJump.Parse(config.ExpandTokens(value.Text, value, _userName, _port))
             ?? throw SshConfig.Invalid(value, $"'{value.Text}' is not a list of {SshConfigJump.Form}");
 
     public IReadOnlyList<string> Notices => StrictHostKeyChecking is "no" or "off" or "false"
-        ? [.. config.Notices, config.First("StrictHostKeyChecking")!.Place
+        ? [.. config.Notices, config.First("StrictHostKeyChecking")!.Location
             + $": StrictHostKeyChecking {StrictHostKeyChecking} is ignored; only known host keys are accepted"]
         : config.Notices;
 
@@ -109,7 +109,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     private static void Refuse(SshConfig found, string keyword)
     {
-        if (found.First(keyword) is { IsNone: false, Place: var place })
+        if (found.First(keyword) is { IsNone: false, Location: var place })
         {
             throw new EtcdSshConfigException(EtcdError.SshConfigUnsupported, place, keyword) { Subject = place };
         }
@@ -121,7 +121,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
     // ssh resolves a relative path in its working directory, which is not PowerShell's location.
     private string File(string text, SshConfigValue value)
     {
-        string path = config.FillPath(text, value, _userName, _port);
+        string path = config.ExpandPath(text, value, _userName, _port);
         return Path.IsPathFullyQualified(path)
             ? path
             : throw SshConfig.Invalid(value, $"the path '{text}' is neither absolute nor under ~");

@@ -3,8 +3,8 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 /// <summary>The result of evaluating a <c>Host</c> or <c>Match</c> block.</summary>
 /// <param name="Applies">Whether the block's lines apply. Also true if the block cannot be evaluated.</param>
 /// <param name="Undecided">The criterion that EtcdHa cannot evaluate; null if all criteria were evaluated.</param>
-/// <param name="Place">The <c>file:line</c> of the block's Match line.</param>
-internal readonly record struct SshConfigBlock(bool Applies, string? Undecided = null, string Place = "");
+/// <param name="Location">The <c>file:line</c> of the block's Match line.</param>
+internal readonly record struct SshConfigBlock(bool Applies, string? Undecided = null, string Location = "");
 
 /// <summary>
 /// Evaluates <c>Host</c> and <c>Match</c> lines. Criteria that EtcdHa cannot evaluate, such as <c>exec</c>, are marked as undecided.

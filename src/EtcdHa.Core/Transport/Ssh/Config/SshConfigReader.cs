@@ -38,7 +38,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     /// <param name="systemPath">The system-wide file, which ssh reads after <c>~/.ssh/config</c>. Null if the user named a file, because
     /// only that file is then read.</param>
     /// <returns>The settings, and notices about skipped lines.</returns>
-    /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a line is malformed; <c>SshConfigMatchUndecided</c>: a relevant
+    /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a line is malformed; <c>SshConfigMatchUnsupported</c>: a relevant
     /// line is in a Match block that EtcdHa cannot evaluate; <c>SshConfigUnreadable</c> or <c>SshConfigWritableByOthers</c> for any of the
     /// files.</exception>
     public static SshConfig Read(string path, string? systemPath, SshConfigQuery query, ISshConfigFiles files)
@@ -101,7 +101,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
             case "match":
                 _wantsFinalPass |= line.Arguments.Any(
                     argument => argument.TrimStart('!').Equals("final", StringComparison.OrdinalIgnoreCase));
-                return Within(outer, SshConfigMatch.Match(line, value.Place, query, _config, _isFinalPass));
+                return Within(outer, SshConfigMatch.Match(line, value.Location, query, _config, _isFinalPass));
             case "include":
                 Include(line, value, depth, block);
                 return block;
@@ -111,20 +111,20 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         {
             if (block.Applies && !_isFinalPass)
             {
-                _config.Notices.Add($"{value.Place}: {line.Keyword} is not used");
+                _config.Notices.Add($"{value.Location}: {line.Keyword} is not used");
             }
 
             return block;
         }
 
         value = value with { Arguments = Arguments(keyword, line) };
-        if (block.Applies && _config.IsOpen(keyword))
+        if (block.Applies && _config.AcceptsValue(keyword))
         {
             if (block.Undecided is not null)
             {
-                throw new EtcdSshConfigException(EtcdError.SshConfigMatchUndecided, block.Place, block.Undecided, keyword.Name, value.Place)
+                throw new EtcdSshConfigException(EtcdError.SshConfigMatchUnsupported, block.Location, block.Undecided, keyword.Name, value.Location)
                 {
-                    Subject = block.Place,
+                    Subject = block.Location,
                 };
             }
 

@@ -7,5 +7,5 @@ internal interface ISshSecretPrompt
 {
     /// <param name="isRepeated">Whether the previous passphrase was wrong.</param>
     /// <returns>The passphrase, which the caller disposes of; empty or null if none was entered or prompting is not possible.</returns>
-    Task<SecureString?> AskPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken);
+    Task<SecureString?> PromptForPassphraseAsync(string keyPath, bool isRepeated, CancellationToken cancellationToken);
 }

@@ -10,13 +10,13 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
     private int _isGivenBack;
 
     public bool IsOpen => connection.IsOpen;
-    public bool CanConverse => connection.CanConverse;
+    public bool SupportsDialogue => connection.SupportsDialogue;
 
     public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken) =>
         WatchAsync(() => connection.ExecuteAsync(command, standardInput, cancellationToken));
 
-    public Task<SshExecResult> ConverseAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken) =>
-        WatchAsync(() => connection.ConverseAsync(command, dialogue, cancellationToken));
+    public Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken) =>
+        WatchAsync(() => connection.ExecuteDialogueAsync(command, dialogue, cancellationToken));
 
     public Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken) =>
         WatchAsync(() => connection.ConnectAsync(host, port, cancellationToken));

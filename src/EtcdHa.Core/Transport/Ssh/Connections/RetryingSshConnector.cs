@@ -19,7 +19,7 @@ internal sealed class RetryingSshConnector(
 
     // sshd blocks an address for at least 15 seconds (PerSourcePenalties, min), and usually a little longer. Even if jitter halves these
     // delays, their sum is longer than that.
-    private static readonly TimeSpan[] PausesShutOut = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(20)];
+    private static readonly TimeSpan[] RateLimitDelays = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(20)];
 
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
@@ -31,14 +31,14 @@ internal sealed class RetryingSshConnector(
             {
                 return await connector.ConnectAsync(target, cancellationToken);
             }
-            catch (EtcdSshException e) when (e.Id == EtcdError.SshHungUp && subject.Equals(e.Subject) && attempt < MaximumAttempts)
+            catch (EtcdSshException e) when (e.Id == EtcdError.SshConnectionClosed && subject.Equals(e.Subject) && attempt < MaximumAttempts)
             {
                 // The filter excludes errors from a jump host, because the connection to the jump host has already been retried.
                 await (wait ?? Task.Delay)(Pause(attempt), cancellationToken);
             }
-            catch (EtcdSshException e) when (e.Id == EtcdError.SshShutOut && subject.Equals(e.Subject) && shutOut < PausesShutOut.Length)
+            catch (EtcdSshException e) when (e.Id == EtcdError.SshRateLimited && subject.Equals(e.Subject) && shutOut < RateLimitDelays.Length)
             {
-                TimeSpan pause = Some(PausesShutOut[shutOut++]);
+                TimeSpan pause = WithJitter(RateLimitDelays[shutOut++]);
                 log?.Warning($"{e.Message} Trying again in {pause.TotalSeconds:0} seconds.");
                 await (wait ?? Task.Delay)(pause, cancellationToken);
             }
@@ -49,8 +49,8 @@ internal sealed class RetryingSshConnector(
     private static TimeSpan Pause(int attempt)
     {
         TimeSpan most = FirstPause * Math.Pow(2, attempt - 1);
-        return Some(most < MaximumPause ? most : MaximumPause);
+        return WithJitter(most < MaximumPause ? most : MaximumPause);
     }
 
-    private static TimeSpan Some(TimeSpan most) => most * (0.5 + (Random.Shared.NextDouble() / 2));
+    private static TimeSpan WithJitter(TimeSpan most) => most * (0.5 + (Random.Shared.NextDouble() / 2));
 }

@@ -40,8 +40,8 @@ internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack
 
     public bool IsConnected(ResolvedSshTarget target) => pool.IsConnected(target);
 
-    /// <inheritdoc cref="SshConnectionPool.Through"/>
-    public ISshConnector Through(Func<ISshConnector, ISshConnector> opener) => pool.Through(opener);
+    /// <inheritdoc cref="SshConnectionPool.CreateConnector"/>
+    public ISshConnector CreateConnector(Func<ISshConnector, ISshConnector> opener) => pool.CreateConnector(opener);
 
     /// <summary>Returns the lease. Returning the last lease closes the connections within 300 ms. Safe to call more than once.</summary>
     public void Dispose() => Interlocked.Exchange(ref _giveBack, null)?.Invoke();

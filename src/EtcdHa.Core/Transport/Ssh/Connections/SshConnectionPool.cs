@@ -30,7 +30,7 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
     /// <summary>Returns a connector that reuses the pool's connections.</summary>
     /// <param name="opener">Creates the connector that opens new connections. It receives the pooling connector, to use for jump
     /// hosts.</param>
-    public ISshConnector Through(Func<ISshConnector, ISshConnector> opener) => new Connector(this, opener);
+    public ISshConnector CreateConnector(Func<ISshConnector, ISshConnector> opener) => new Connector(this, opener);
 
     // Disposing of the result returns the connection to the pool. Cancellation ends only the wait; the attempt continues for later callers.
     private async Task<ISshTransport> ConnectAsync(ISshConnector connector, ResolvedSshTarget target, CancellationToken cancellationToken)

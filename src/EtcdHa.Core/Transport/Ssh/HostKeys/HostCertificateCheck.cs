@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {
     /// <summary>The reason to report when SSH.NET rejects a signature.</summary>
-    public const string WrongSignature = "the CA's signature on the certificate, or the host's signature for this connection, is invalid";
+    public const string InvalidSignature = "the CA's signature on the certificate, or the host's signature for this connection, is invalid";
 
     // OpenSSH's CASignatureAlgorithms, except the hardware token algorithms, which SSH.NET cannot verify.
     private static readonly string[] SignatureAlgorithms =
@@ -28,10 +28,10 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
     /// <summary>The reason why the certificate was rejected, for an error message; null if the certificate is valid.</summary>
     public string? Problem { get; private set; }
 
-    public bool Counts(SshCertificate certificate)
+    public bool IsAcceptable(SshCertificate certificate)
     {
         Presented = certificate;
-        Ca = knownHosts.CheckAuthority(target.KnownHostsName, certificate);
+        Ca = knownHosts.CheckCa(target.KnownHostsName, certificate);
         SshHostKey ca = certificate.Ca;
         Problem = Ca.Status != HostKeyStatus.Trusted
             ? $"known_hosts does not trust the CA {ca.Type} {ca.Fingerprint} for {target.KnownHostsName}"
@@ -48,11 +48,11 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
             : side > 0 ? $"the certificate expired at {SshCertificate.Time(certificate.ValidBefore)}"
             : certificate.Principals.Count == 0 ? "the certificate lists no host names"
             : !certificate.Principals.Any(principal => SshPattern.Matches(principal, name))
-                ? $"the certificate is for {SshErrors.Plain(string.Join(", ", certificate.Principals))}, not for {name}"
+                ? $"the certificate is for {SshErrors.Sanitize(string.Join(", ", certificate.Principals))}, not for {name}"
             : certificate.CriticalOptions is [var option, ..]
-                ? $"the certificate has the critical option '{SshErrors.Plain(option)}', which is not allowed in a host certificate"
+                ? $"the certificate has the critical option '{SshErrors.Sanitize(option)}', which is not allowed in a host certificate"
             : !SignatureAlgorithms.Contains(certificate.SignatureAlgorithm)
-                ? $"the certificate is signed with {SshErrors.Plain(certificate.SignatureAlgorithm)}, which is not accepted"
+                ? $"the certificate is signed with {SshErrors.Sanitize(certificate.SignatureAlgorithm)}, which is not accepted"
             : null;
     }
 }

@@ -18,13 +18,13 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     public Exception? Refusal { get; private set; }
 
     /// <summary>Whether to request a host certificate, which is the case if known_hosts lists a CA for the host.</summary>
-    public bool WantsCertificate => knownHosts.HasAuthority(target.KnownHostsName);
+    public bool RequestsCertificate => knownHosts.HasCa(target.KnownHostsName);
 
     /// <summary>Evaluates a host certificate before its signatures are verified.</summary>
     /// <returns>True if the certificate is acceptable, provided that its signatures are valid; false to evaluate its plain key
     /// instead.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshHostKeyRevoked</c>.</exception>
-    public bool Counts(SshCertificate certificate)
+    public bool IsAcceptable(SshCertificate certificate)
     {
         lock (_lock)
         {
@@ -34,10 +34,10 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
                 return false;
             }
 
-            bool counts = _certificate.Counts(certificate);
+            bool counts = _certificate.IsAcceptable(certificate);
             if (_certificate.Ca is { Status: HostKeyStatus.Revoked, Entry: { } entry })
             {
-                Refusal = Error(EtcdError.SshHostKeyRevoked, target.ToString(), entry.Key.Type, entry.Key.Fingerprint, entry.Place);
+                Refusal = Error(EtcdError.SshHostKeyRevoked, target.ToString(), entry.Key.Type, entry.Key.Fingerprint, entry.Location);
                 throw Refusal;
             }
 
@@ -52,7 +52,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         lock (_lock)
         {
             return Refusal ?? (isUnverified && _accepted is null && _certificate.Presented is { } certificate
-                ? Invalid(certificate, HostCertificateCheck.WrongSignature)
+                ? Invalid(certificate, HostCertificateCheck.InvalidSignature)
                 : null);
         }
     }
@@ -130,10 +130,10 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
                 return;
             case HostKeyStatus.Changed:
                 throw Error(EtcdError.SshHostKeyChanged, target.ToString(), key.Type, key.Fingerprint,
-                    verdict.Entry!.Key.Type, verdict.Entry.Key.Fingerprint, verdict.Entry.Place,
+                    verdict.Entry!.Key.Type, verdict.Entry.Key.Fingerprint, verdict.Entry.Location,
                     PosixShell.Join("ssh-keygen", "-f", verdict.Entry.Path, "-R", target.KnownHostsName.Text));
             case HostKeyStatus.Revoked:
-                throw Error(EtcdError.SshHostKeyRevoked, target.ToString(), key.Type, key.Fingerprint, verdict.Entry!.Place);
+                throw Error(EtcdError.SshHostKeyRevoked, target.ToString(), key.Type, key.Fingerprint, verdict.Entry!.Location);
             default:
                 throw _certificate.Presented is { } presented ? Invalid(presented, _certificate.Problem!) : Unknown(key);
         }

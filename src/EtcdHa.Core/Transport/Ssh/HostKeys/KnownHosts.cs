@@ -40,14 +40,14 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
     /// Checks the CA of a certificate. The result is Trusted if an <c>@cert-authority</c> line lists the CA, and Revoked if the CA or the
     /// certified key is revoked.
     /// </summary>
-    public HostKeyVerdict CheckAuthority(KnownHostsName name, SshCertificate certificate)
+    public HostKeyVerdict CheckCa(KnownHostsName name, SshCertificate certificate)
     {
-        HostKeyVerdict verdict = CheckAuthority(name.Text, certificate);
-        return verdict.Status == HostKeyStatus.Unknown && name.WithoutPort is { } plain ? CheckAuthority(plain, certificate) : verdict;
+        HostKeyVerdict verdict = CheckCa(name.Text, certificate);
+        return verdict.Status == HostKeyStatus.Unknown && name.WithoutPort is { } plain ? CheckCa(plain, certificate) : verdict;
     }
 
     /// <summary>Whether known_hosts lists a CA for a host. A certificate is requested only from such hosts.</summary>
-    public bool HasAuthority(KnownHostsName name) => Files.SelectMany(file => file.Entries).Any(entry =>
+    public bool HasCa(KnownHostsName name) => Files.SelectMany(file => file.Entries).Any(entry =>
         entry.Marker == KnownHostsMarker.CertificateAuthority
         && (entry.Matches(name.Text) || (name.WithoutPort is { } plain && entry.Matches(plain))));
 
@@ -81,7 +81,7 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
         return new HostKeyVerdict(other is null ? HostKeyStatus.Unknown : HostKeyStatus.Changed, other);
     }
 
-    private HostKeyVerdict CheckAuthority(string name, SshCertificate certificate)
+    private HostKeyVerdict CheckCa(string name, SshCertificate certificate)
     {
         List<KnownHostsEntry> entries = EntriesOf(name);
         KnownHostsEntry? revoked = entries.Find(entry =>

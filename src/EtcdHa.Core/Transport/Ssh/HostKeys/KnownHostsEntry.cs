@@ -29,7 +29,7 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
 
     private static readonly char[] Blank = [' ', '\t'];
 
-    public string Place => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{Path}:{Line}");
+    public string Location => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{Path}:{Line}");
 
     /// <summary>Parses one line as OpenSSH does (hostfile.c, hostkeys_foreach_file).</summary>
     /// <param name="line">The line without its LF, with one character per byte. Text after a NUL is ignored.</param>

@@ -22,7 +22,7 @@ internal static class KnownHostsStore
     /// Loads the files for verifying a target's host key: the revoked keys, and known_hosts unless a fingerprint is pinned.
     /// </summary>
     /// <exception cref="EtcdSshHostKeyException"><c>SshKnownHostsUnreadable</c>: a file exists but cannot be read or exceeds 16 MiB. The
-    /// file is not skipped, because it might revoke a key. <c>SshRevokedKeysUnusable</c>: a list of revoked keys is missing or
+    /// file is not skipped, because it might revoke a key. <c>SshRevokedKeysInvalid</c>: a list of revoked keys is missing or
     /// invalid.</exception>
     public static KnownHosts Load(ResolvedSshTarget target) => new(
     [
@@ -78,7 +78,7 @@ internal static class KnownHostsStore
             // OpenSSH cannot read UTF-16 either. Without this check, the user would be advised to add a key that is already in the file.
             string text = ReadFile(path);
             return text is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..]
-                ? throw new EtcdSshHostKeyException(EtcdError.SshKnownHostsWide, path) { Subject = path }
+                ? throw new EtcdSshHostKeyException(EtcdError.SshKnownHostsEncodingUnsupported, path) { Subject = path }
                 : KnownHostsFile.Parse(path, text is ['\xEF', '\xBB', '\xBF', .. var rest] ? rest : text);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
@@ -108,7 +108,7 @@ internal static class KnownHostsStore
         }
 
         EtcdSshHostKeyException Unusable(Exception? cause, string reason) =>
-            new(cause, EtcdError.SshRevokedKeysUnusable, path, reason) { Subject = path };
+            new(cause, EtcdError.SshRevokedKeysInvalid, path, reason) { Subject = path };
     }
 
     private static string ReadFile(string path)

@@ -57,7 +57,7 @@ internal sealed record SshCertificate(
             || !reader.TryReadString(out ReadOnlySpan<byte> critical) || ReadNames(critical, withValues: true) is not { } options
             || !reader.TryReadString(out ReadOnlySpan<byte> extensions) || ReadNames(extensions, withValues: true) is null
             || !reader.TryReadString(out _)
-            || !reader.TryReadString(out ReadOnlySpan<byte> ca) || !SshKeyForm.IsPlainKey(ca)
+            || !reader.TryReadString(out ReadOnlySpan<byte> ca) || !SshKeyFormat.IsPlainKey(ca)
             || !reader.TryReadString(out ReadOnlySpan<byte> signature) || !new SshWireReader(signature).TryReadText(out string algorithm)
             || !reader.AtEnd
                 ? null
@@ -85,8 +85,8 @@ internal sealed record SshCertificate(
     private static SshHostKey? ReadKey(ref SshWireReader reader, ReadOnlySpan<byte> blob, string plainType)
     {
         int start = reader.Position;
-        byte[] type = SshWireReader.Written(Encoding.ASCII.GetBytes(plainType));
-        return SshKeyForm.ReadFields(ref reader, plainType) ? SshHostKey.FromBlob([.. type, .. blob[start..reader.Position]]) : null;
+        byte[] type = SshWireReader.EncodeString(Encoding.ASCII.GetBytes(plainType));
+        return SshKeyFormat.ReadFields(ref reader, plainType) ? SshHostKey.FromBlob([.. type, .. blob[start..reader.Position]]) : null;
     }
 
     // Reads a sequence of strings. If withValues is true, names and values alternate, and the values are skipped.

@@ -35,7 +35,7 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
         BlobOf(base64) is { } blob
         && FromBlob(blob) is { } key
         && key.Type == (type.StartsWith("rsa-sha2-", StringComparison.Ordinal) ? SshAlgorithms.RsaKey : type)
-        && SshKeyForm.IsPlainKey(blob)
+        && SshKeyFormat.IsPlainKey(blob)
             ? key
             : null;
 

@@ -62,7 +62,7 @@ internal static class SshHostKeyScanner
                 SshAlgorithms.OfferHostKeys(connection, missing);
                 if (asksForCertificate)
                 {
-                    HostCertificateOffer.Add(connection, target, check.Counts);
+                    HostCertificateOffer.Add(connection, target, check.IsAcceptable);
                 }
             }
         }
@@ -93,7 +93,7 @@ internal static class SshHostKeyScanner
             Type = key.Type,
             Fingerprint = key.Fingerprint,
             Status = status,
-            KnownAt = concernsKey ? verdict.Entry!.Place : null,
+            KnownHostsLocation = concernsKey ? verdict.Entry!.Location : null,
             KnownHostsLine = $"{target.KnownHostsName.Text} {key}",
         };
     }
@@ -101,7 +101,7 @@ internal static class SshHostKeyScanner
     private static EtcdSshHostKey Describe(HostCertificateCheck check, bool isVerified, ResolvedSshTarget target)
     {
         SshCertificate certificate = check.Presented!;
-        string? problem = check.Problem ?? (isVerified ? null : HostCertificateCheck.WrongSignature);
+        string? problem = check.Problem ?? (isVerified ? null : HostCertificateCheck.InvalidSignature);
         KnownHostsName name = target.KnownHostsName;
         return new EtcdSshHostKey
         {
@@ -115,10 +115,10 @@ internal static class SshHostKeyScanner
                 HostKeyStatus.Trusted => problem is null ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Invalid,
                 _ => EtcdSshHostKeyStatus.Unknown,
             },
-            KnownAt = check.Ca.Entry?.Place,
+            KnownHostsLocation = check.Ca.Entry?.Location,
             KnownHostsLine = $"@cert-authority {name.Text} {certificate.Ca}",
-            AuthorityFingerprint = certificate.Ca.Fingerprint,
-            Principals = [.. certificate.Principals.Select(SshErrors.Plain)],
+            CaFingerprint = certificate.Ca.Fingerprint,
+            Principals = [.. certificate.Principals.Select(SshErrors.Sanitize)],
             ValidAfter = certificate.ValidAfter == 0 ? null : SshCertificate.DateOf(certificate.ValidAfter),
             ValidBefore = SshCertificate.DateOf(certificate.ValidBefore),
             Problem = problem,
@@ -142,7 +142,7 @@ internal static class SshHostKeyScanner
             presented.TrySetResult(SshHostKey.FromBlob(e.HostKey));
         };
         Task connected = Blocking.Run(client.Connect);
-        Blocking.Afterwards(connected, () =>
+        Blocking.CleanUpAfter(connected, () =>
         {
             SshNetTransport.DisposeQuietly(client);
             nobody.Dispose();

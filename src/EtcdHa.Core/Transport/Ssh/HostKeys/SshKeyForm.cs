@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 /// Validates the fields of a public key for each key type. OpenSSH skips a known_hosts line whose key is corrupt or has an unknown type, so
 /// such a line neither trusts a host nor marks its key as changed (sshkey.c, sshkey_read). This class identifies those keys.
 /// </summary>
-internal static class SshKeyForm
+internal static class SshKeyFormat
 {
     private const int Ed25519Length = 32;
 

@@ -15,7 +15,7 @@ internal ref struct SshWireReader(ReadOnlySpan<byte> bytes)
     public readonly int Position => _length - _rest.Length;
 
     /// <summary>Encodes a string in wire format: a four-byte length followed by the bytes.</summary>
-    public static byte[] Written(ReadOnlySpan<byte> text)
+    public static byte[] EncodeString(ReadOnlySpan<byte> text)
     {
         byte[] wire = new byte[sizeof(uint) + text.Length];
         BinaryPrimitives.WriteUInt32BigEndian(wire, (uint)text.Length);

@@ -15,7 +15,7 @@ internal sealed class LoopbackProxy : IDisposable
     private const int MaximumRequest = 1024;
     private static readonly TimeSpan RequestTime = TimeSpan.FromSeconds(10);
     private static readonly byte[] RequestEnd = "\r\n\r\n"u8.ToArray();
-    private static readonly byte[] Welcome = "HTTP/1.0 200 OK\r\n\r\n"u8.ToArray();
+    private static readonly byte[] OkResponse = "HTTP/1.0 200 OK\r\n\r\n"u8.ToArray();
 
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly TaskCompletionSource<Socket> _admitted = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,7 +35,7 @@ internal sealed class LoopbackProxy : IDisposable
 
     /// <summary>Waits for the client that sends the correct password. The port is then closed.</summary>
     /// <exception cref="ObjectDisposedException">The proxy was disposed of before a client connected.</exception>
-    public Task<Socket> AdmitAsync() => _admitted.Task;
+    public Task<Socket> WaitForClientAsync() => _admitted.Task;
 
     /// <summary>Closes the port. An accepted connection stays open.</summary>
     public void Dispose()
@@ -66,7 +66,7 @@ internal sealed class LoopbackProxy : IDisposable
         {
             while (!_admitted.Task.IsCompleted)
             {
-                _ = GreetAsync(await _listener.AcceptAsync());
+                _ = AuthenticateAsync(await _listener.AcceptAsync());
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
@@ -75,7 +75,7 @@ internal sealed class LoopbackProxy : IDisposable
         }
     }
 
-    private async Task GreetAsync(Socket socket)
+    private async Task AuthenticateAsync(Socket socket)
     {
         try
         {
@@ -84,7 +84,7 @@ internal sealed class LoopbackProxy : IDisposable
             if (IsSecretSent(await ReadRequestAsync(socket, limit.Token)))
             {
                 CloseListener();
-                await socket.SendAsync(Welcome, SocketFlags.None, limit.Token);
+                await socket.SendAsync(OkResponse, SocketFlags.None, limit.Token);
                 if (_admitted.TrySetResult(socket))
                 {
                     return;

@@ -160,7 +160,7 @@ internal sealed class SshDirectChannel : Stream
 
         if (_opened.Task.IsCompleted)
         {
-            Forget();
+            Unsubscribe();
         }
     }
 
@@ -184,7 +184,7 @@ internal sealed class SshDirectChannel : Stream
 
         if (isLate)
         {
-            Forget();
+            Unsubscribe();
             _ = Blocking.Run(() => Send(new ChannelCloseMessage(_peer)));
         }
     }
@@ -194,7 +194,7 @@ internal sealed class SshDirectChannel : Stream
         if (e.Message.LocalChannelNumber == _number)
         {
             _opened.TrySetException(new SshChannelRefusedException(e.Message.ReasonCode, e.Message.Description));
-            Forget();
+            Unsubscribe();
         }
     }
 
@@ -255,7 +255,7 @@ internal sealed class SshDirectChannel : Stream
     {
         _opened.TrySetException(new SshConnectionException("The connection was lost."));
         End();
-        Forget();
+        Unsubscribe();
     }
 
     // Stops receiving and sending. Data that was already received can still be read.
@@ -269,7 +269,7 @@ internal sealed class SshDirectChannel : Stream
         }
     }
 
-    private void Forget()
+    private void Unsubscribe()
     {
         _session.ChannelOpenConfirmationReceived -= OnOpened;
         _session.ChannelOpenFailureReceived -= OnRefused;

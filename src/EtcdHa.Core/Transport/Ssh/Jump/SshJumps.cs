@@ -12,8 +12,8 @@ namespace EtcdHa.Core.Transport.Ssh.Jump;
 /// </summary>
 internal sealed class SshJumps(ISshConnector hops)
 {
-    private const int MaximumHeard = 1024;
-    private static readonly TimeSpan HearingTime = TimeSpan.FromSeconds(3);
+    private const int MaximumPreBannerLength = 1024;
+    private static readonly TimeSpan PreBannerTimeout = TimeSpan.FromSeconds(3);
 
     /// <returns>The route, which the caller disposes of; null if the host has no jump host.</returns>
     /// <exception cref="EtcdSshException">Connecting to the last jump host failed, or that jump host cannot reach the target.</exception>
@@ -49,11 +49,11 @@ internal sealed class SshJumps(ISshConnector hops)
     /// this stage.
     /// </summary>
     /// <returns>One line; "no message" if the host sends nothing or now answers with an SSH banner.</returns>
-    public async Task<string> HearAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
+    public async Task<string> ReadPreBannerTextAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(HearingTime);
-        byte[] heard = new byte[MaximumHeard];
+        limit.CancelAfter(PreBannerTimeout);
+        byte[] heard = new byte[MaximumPreBannerLength];
         int length = 0;
         try
         {
@@ -76,7 +76,7 @@ internal sealed class SshJumps(ISshConnector hops)
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        string said = IsSsh(heard.AsSpan(0, length)) ? "" : SshErrors.Plain(Encoding.UTF8.GetString(heard, 0, length));
+        string said = IsSsh(heard.AsSpan(0, length)) ? "" : SshErrors.Sanitize(Encoding.UTF8.GetString(heard, 0, length));
         return said.Length > 0 ? said : "no message";
     }
 

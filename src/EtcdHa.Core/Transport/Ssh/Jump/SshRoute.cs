@@ -23,7 +23,7 @@ internal sealed class SshRoute : IAsyncDisposable
     public SshRoute(ISshTransport hop, Stream host)
     {
         (_hop, _host) = (hop, host);
-        _carrying = CarryAsync();
+        _carrying = RelayAsync();
     }
 
     public LoopbackProxy Proxy { get; } = new();
@@ -49,9 +49,9 @@ internal sealed class SshRoute : IAsyncDisposable
     }
 
     // Relays bytes in both directions until one side closes, then closes both sides.
-    private async Task CarryAsync()
+    private async Task RelayAsync()
     {
-        using NetworkStream client = new(await Proxy.AdmitAsync(), ownsSocket: true);
+        using NetworkStream client = new(await Proxy.WaitForClientAsync(), ownsSocket: true);
 
         // Send on a dedicated thread, because writing blocks while the host's window is full.
         Task sending = Blocking.Run(() => client.CopyTo(_host));

@@ -67,7 +67,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
         catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException or TimeoutException
             or NotSupportedException or ArgumentException)
         {
-            throw Unavailable(e, SshErrors.Plain(e.Message));
+            throw Unavailable(e, SshErrors.Sanitize(e.Message));
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
         Stream stream = await ConnectAsync(cancellationToken);
         await using (stream)
         {
-            await stream.WriteAsync(SshWireReader.Written(message), cancellationToken);
+            await stream.WriteAsync(SshWireReader.EncodeString(message), cancellationToken);
             byte[] header = new byte[sizeof(uint)];
             await stream.ReadExactlyAsync(header, cancellationToken);
             uint length = BinaryPrimitives.ReadUInt32BigEndian(header);

@@ -30,7 +30,7 @@ internal static class SshAgentMessages
     /// <summary>Builds a signature request, without the length prefix.</summary>
     /// <param name="flags">2 for RSA with SHA-256, 4 for RSA with SHA-512, 0 for the key type's default signature.</param>
     public static byte[] Sign(ReadOnlySpan<byte> blob, ReadOnlySpan<byte> data, byte flags) =>
-        [SignRequest, .. SshWireReader.Written(blob), .. SshWireReader.Written(data), 0, 0, 0, flags];
+        [SignRequest, .. SshWireReader.EncodeString(blob), .. SshWireReader.EncodeString(data), 0, 0, 0, flags];
 
     /// <param name="answer">The response, without the length prefix.</param>
     /// <returns>The keys. Corrupt keys and keys of unsupported types are omitted.</returns>
@@ -55,7 +55,7 @@ internal static class SshAgentMessages
             if (SshHostKey.FromBlob(blob) is { } key)
             {
                 SshCertificate? certificate = SshCertificate.FromBlob(blob);
-                if (certificate is not null || SshKeyForm.IsPlainKey(blob))
+                if (certificate is not null || SshKeyFormat.IsPlainKey(blob))
                 {
                     identities.Add(new SshAgentIdentity(key, certificate, Comment(comment)));
                 }
@@ -91,7 +91,7 @@ internal static class SshAgentMessages
 
     // A key comment is untrusted text, so reduce it to one line without control characters.
     private static string Comment(ReadOnlySpan<byte> bytes) =>
-        SshErrors.Plain(Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaximumComment)]));
+        SshErrors.Sanitize(Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaximumComment)]));
 }
 
 /// <summary>A key that an ssh-agent holds.</summary>

@@ -80,12 +80,12 @@ internal sealed class SshCandidates
         SshIdentityFile? file = files.FirstOrDefault(candidate => candidate.Problem is null && certificate.Key.Equals(candidate.PublicKey));
         int side = certificate.CompareTo(now);
         (EtcdError Id, string[] Arguments)? refusal = certificate.Kind != SshCertificateKind.User
-            ? (EtcdError.SshCertificateNotForUsers, [])
+            ? (EtcdError.SshCertificateTypeMismatch, [])
             : side != 0
                 ? (side < 0 ? EtcdError.SshCertificateNotYetValid : EtcdError.SshCertificateExpired,
                     [SshCertificate.Time(certificate.ValidAfter), SshCertificate.Time(certificate.ValidBefore)])
             : inAgent is null && file is null
-            ? (EtcdError.SshCertificateWithoutKey, [$"{certificate.Key.Type} {certificate.Key.Fingerprint}"])
+            ? (EtcdError.SshCertificateKeyNotFound, [$"{certificate.Key.Type} {certificate.Key.Fingerprint}"])
             : null;
         if (refusal is var (id, arguments))
         {
@@ -95,7 +95,7 @@ internal sealed class SshCandidates
 
         SshSigner signer = inAgent is not null ? agentSigner(inAgent) : new SshFileSigner(file!);
         string names = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(string.Join(", ", certificate.Principals)));
-        string principals = names.Length == 0 ? "any user" : SshErrors.Plain(names);
+        string principals = names.Length == 0 ? "any user" : SshErrors.Sanitize(names);
         Add(certificate.Key, certificate, signer, $"{path}, a certificate for {principals}");
     }
 

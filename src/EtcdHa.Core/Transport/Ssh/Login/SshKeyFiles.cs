@@ -48,7 +48,7 @@ internal static class SshKeyFiles
         });
     }
 
-    /// <returns>The decrypted key, or a file with the problem <c>SshPassphraseWrong</c> if decryption fails.</returns>
+    /// <returns>The decrypted key, or a file with the problem <c>SshPassphraseIncorrect</c> if decryption fails.</returns>
     public static SshIdentityFile Decrypt(string path, SecureString passphrase) => Open(path, null, content =>
     {
         try
@@ -59,7 +59,7 @@ internal static class SshKeyFiles
         {
             // In some formats, a wrong passphrase is indistinguishable from a corrupt file.
             SshHostKey? key = SshKeyFileText.OpenSshPublicKey(content);
-            return new SshIdentityFile(path, key) { IsEncrypted = true, Problem = Error(EtcdError.SshPassphraseWrong, path) };
+            return new SshIdentityFile(path, key) { IsEncrypted = true, Problem = Error(EtcdError.SshPassphraseIncorrect, path) };
         }
     });
 
@@ -120,7 +120,7 @@ internal static class SshKeyFiles
                 && SshKeyFileText.PublicKey(content) is null)
             {
                 Array.Clear(content);
-                throw Error(EtcdError.SshIdentityFileExposed, path);
+                throw Error(EtcdError.SshIdentityFilePermissionsTooOpen, path);
             }
 
             return content;
@@ -128,7 +128,7 @@ internal static class SshKeyFiles
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException or ArgumentException)
         {
             throw new EtcdSshAuthenticationException(
-                e, EtcdError.SshIdentityFileUnreadable, path, SshErrors.Plain(e.Message))
+                e, EtcdError.SshIdentityFileUnreadable, path, SshErrors.Sanitize(e.Message))
             { Subject = path };
         }
     }

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 {
     // ssh_config(5), NumberOfPasswordPrompts.
-    private const int MaximumQuestions = 3;
+    private const int MaximumPrompts = 3;
 
     private readonly ConcurrentDictionary<(string Path, SecureString? Passphrase), Entry> _entries = new();
 
@@ -27,7 +27,7 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
         }, cancellationToken);
 
     /// <summary>Prompts for a passphrase and decrypts an identity file. Later callers get the first caller's result.</summary>
-    /// <returns>The file, either ready to sign or with the problem <c>SshPassphraseWrong</c> or <c>SshIdentityFileEncrypted</c>.</returns>
+    /// <returns>The file, either ready to sign or with the problem <c>SshPassphraseIncorrect</c> or <c>SshIdentityFileEncrypted</c>.</returns>
     public Task<SshIdentityFile> UnlockAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
         UseAsync(path, passphrase, file => file is { CanSign: false, Problem: null }
             ? PromptAsync(file, cancellationToken)
@@ -36,11 +36,11 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
     private async Task<SshIdentityFile> PromptAsync(SshIdentityFile file, CancellationToken cancellationToken)
     {
         SshIdentityFile last = file;
-        for (int question = 0; question < MaximumQuestions; question++)
+        for (int question = 0; question < MaximumPrompts; question++)
         {
             using SecureString? answer = prompt is null
                 ? null
-                : await prompt.AskPassphraseAsync(file.Path, isRepeated: question > 0, cancellationToken);
+                : await prompt.PromptForPassphraseAsync(file.Path, isRepeated: question > 0, cancellationToken);
             if (answer is null or { Length: 0 })
             {
                 return Refused(last);

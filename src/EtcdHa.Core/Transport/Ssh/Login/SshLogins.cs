@@ -50,7 +50,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
     }
 
     /// <summary>Handles a key that could not sign: decrypts the key, or excludes it from later attempts.</summary>
-    public async Task LearnAsync(SshSignerException failure, CancellationToken cancellationToken)
+    public async Task HandleSignerFailureAsync(SshSignerException failure, CancellationToken cancellationToken)
     {
         if (failure.LockedFile is { } path)
         {

@@ -54,9 +54,9 @@ internal sealed partial class SshPasswordLogin : IDisposable
             return;
         }
 
-        if (_isAnswered || questions is not [{ IsEchoed: false } question] || !AsksForPassword(question.Request))
+        if (_isAnswered || questions is not [{ IsEchoed: false } question] || !IsPasswordPrompt(question.Request))
         {
-            throw Error(EtcdError.SshQuestionNotAnswered, _host, SshErrors.Plain(string.Join(" ", questions.Select(q => q.Request))));
+            throw Error(EtcdError.SshPromptUnsupported, _host, SshErrors.Sanitize(string.Join(" ", questions.Select(q => q.Request))));
         }
 
         _isAnswered = true;
@@ -67,7 +67,7 @@ internal sealed partial class SshPasswordLogin : IDisposable
     /// Whether a prompt requests the account password. sshd prompts in English. Sending the password as a one-time code would count as a
     /// failed login.
     /// </summary>
-    internal static bool AsksForPassword(string question)
+    internal static bool IsPasswordPrompt(string question)
         => question.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(question);
 
     [GeneratedRegex(@"\b(one[- ]?time|otp|code|token|new)\b", RegexOptions.IgnoreCase)]

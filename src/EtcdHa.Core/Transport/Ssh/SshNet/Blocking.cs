@@ -12,7 +12,7 @@ internal static class Blocking
         Task.Factory.StartNew(function, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>Runs a cleanup action in the background after a task ends, regardless of the task's outcome.</summary>
-    public static void Afterwards(Task task, Action clear) => task.ContinueWith(
+    public static void CleanUpAfter(Task task, Action clear) => task.ContinueWith(
         ended =>
         {
             _ = ended.Exception;

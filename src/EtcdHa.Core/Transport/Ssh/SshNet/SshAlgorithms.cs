@@ -39,23 +39,23 @@ internal static class SshAlgorithms
     /// <param name="allowWeak">Whether to keep the weak algorithms, after all others.</param>
     public static void Configure(ConnectionInfo connection, IReadOnlySet<string> knownTypes, bool allowWeak)
     {
-        Weaken(connection.KeyExchangeAlgorithms, KeyExchanges, allowWeak);
-        Weaken(connection.Encryptions, Ciphers, allowWeak);
-        Weaken(connection.HmacAlgorithms, Macs, allowWeak);
+        RemoveOrDemote(connection.KeyExchangeAlgorithms, KeyExchanges, allowWeak);
+        RemoveOrDemote(connection.Encryptions, Ciphers, allowWeak);
+        RemoveOrDemote(connection.HmacAlgorithms, Macs, allowWeak);
         Prefer(connection.Encryptions, PreferredCiphers);
         Prefer(connection.HmacAlgorithms, PreferredMacs);
 
         // Remove SSH.NET's certificate algorithms: they check a certificate's signature and dates, but not whether its CA is trusted for
         // this host. See HostCertificateOffer.
         IEnumerable<string> certificates = connection.HostKeyAlgorithms.Keys.Where(HostKeys.SshCertificate.IsCertificate);
-        Weaken(connection.HostKeyAlgorithms, certificates, allowWeak: false);
-        Weaken(connection.HostKeyAlgorithms, [RsaSha1], allowWeak);
+        RemoveOrDemote(connection.HostKeyAlgorithms, certificates, allowWeak: false);
+        RemoveOrDemote(connection.HostKeyAlgorithms, [RsaSha1], allowWeak);
         Prefer(connection.HostKeyAlgorithms, [.. connection.HostKeyAlgorithms.Keys.Where(name => knownTypes.Contains(KeyType(name)))]);
     }
 
     /// <summary>Removes all host key algorithms except the named ones.</summary>
     public static void OfferHostKeys(ConnectionInfo connection, string[] names) =>
-        Weaken(connection.HostKeyAlgorithms, connection.HostKeyAlgorithms.Keys.Except(names), allowWeak: false);
+        RemoveOrDemote(connection.HostKeyAlgorithms, connection.HostKeyAlgorithms.Keys.Except(names), allowWeak: false);
 
     /// <summary>Describes the algorithms that the client and the host negotiated.</summary>
     public static string Negotiated(ConnectionInfo connection) => string.Join(", ", Named(connection, name => name.Length > 0));
@@ -86,7 +86,7 @@ internal static class SshAlgorithms
         ("MAC", connection.CurrentServerHmacAlgorithm),
     ];
 
-    private static void Weaken<T>(IOrderedDictionary<string, T> algorithms, IEnumerable<string> names, bool allowWeak)
+    private static void RemoveOrDemote<T>(IOrderedDictionary<string, T> algorithms, IEnumerable<string> names, bool allowWeak)
     {
         foreach (string name in names.ToArray())
         {

@@ -33,20 +33,20 @@ internal static class SshErrors
         return cause switch
         {
             EtcdHaException => cause,
-            _ when IsHangUp(cause, connection) => HungUp(cause, target, await jumps.HearAsync(target, cancellationToken)),
+            _ when IsHangUp(cause, connection) => HungUp(cause, target, await jumps.ReadPreBannerTextAsync(target, cancellationToken)),
             SshAuthenticationException e => LoginRefused(e, subject, login),
             SshConnectionException e when e.Message.Contains(TooManyTries, StringComparison.OrdinalIgnoreCase) && login is not null
                 => TooMany(e, subject, login),
             TimeoutException or SshOperationTimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut }
                 => ConnectTimeout(cause, target),
-            SocketException e => new EtcdSshException(e, EtcdError.SshHostUnreachable, endPoint, Plain(e.Message)) { Subject = subject },
+            SocketException e => new EtcdSshException(e, EtcdError.SshHostUnreachable, endPoint, Sanitize(e.Message)) { Subject = subject },
             SshConnectionException { DisconnectReason: DisconnectReason.KeyExchangeFailed } when !IsUnverified(cause)
                 => NoCommonAlgorithm(cause, target, connection),
             // SSH.NET throws KeyNotFoundException if the host key uses an algorithm that was not offered.
             KeyNotFoundException => NoCommonAlgorithm(cause, target, connection),
             _ when IsCryptographyFailure(cause)
-                => new EtcdSshException(cause, EtcdError.SshCryptographyFailed, endPoint, Plain(cause.Message)) { Subject = subject },
-            _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Plain(cause.Message)) { Subject = subject },
+                => new EtcdSshException(cause, EtcdError.SshCryptographyFailed, endPoint, Sanitize(cause.Message)) { Subject = subject },
+            _ => new EtcdSshException(cause, EtcdError.SshConnectFailed, endPoint, Sanitize(cause.Message)) { Subject = subject },
         };
     }
 
@@ -63,8 +63,8 @@ internal static class SshErrors
     private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string said)
     {
         EtcdError id = said.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase)
-            ? EtcdError.SshShutOut
-            : EtcdError.SshHungUp;
+            ? EtcdError.SshRateLimited
+            : EtcdError.SshConnectionClosed;
         return new(cause, id, EndPoint(target), said) { Subject = target.ToString() };
     }
 
@@ -86,12 +86,12 @@ internal static class SshErrors
             _ => EtcdError.SshJumpChannelRefused,
         };
         string endPoint = EndPoint(host, port);
-        string reason = cause.Message.Length > 0 ? Plain(cause.Message) : cause.Reason.ToString(CultureInfo.InvariantCulture);
+        string reason = cause.Message.Length > 0 ? Sanitize(cause.Message) : cause.Reason.ToString(CultureInfo.InvariantCulture);
         return new EtcdSshException(cause, id, endPoint, through.ToString(), reason) { Subject = endPoint };
     }
 
     private static EtcdSshException NoCommonAlgorithm(Exception cause, ResolvedSshTarget target, ConnectionInfo connection) =>
-        new(cause, EtcdError.SshNoCommonAlgorithm, EndPoint(target), Plain(cause.Message), SshAlgorithms.Offered(connection, cause.Message))
+        new(cause, EtcdError.SshNoCommonAlgorithm, EndPoint(target), Sanitize(cause.Message), SshAlgorithms.Offered(connection, cause.Message))
         { Subject = target.ToString() };
 
     public static EtcdSshException ConnectTimeout(Exception cause, ResolvedSshTarget target) =>
@@ -103,17 +103,17 @@ internal static class SshErrors
         // "Permission denied (publickey)." names the method that was tried, which the host also offers.
         int open = cause.Message.IndexOf('(', StringComparison.Ordinal);
         int close = cause.Message.LastIndexOf(')');
-        string offered = Plain(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
+        string offered = Sanitize(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
         if (login is { IsEmpty: true })
         {
-            return login.Skipped.Count > 0 ? login.Skipped[0] : new(cause, EtcdError.SshNoIdentity, subject, offered) { Subject = subject };
+            return login.Skipped.Count > 0 ? login.Skipped[0] : new(cause, EtcdError.SshIdentityNotFound, subject, offered) { Subject = subject };
         }
 
-        return new(cause, EtcdError.SshLoginRefused, subject, List(login?.Tried), offered, Skipped(login)) { Subject = subject };
+        return new(cause, EtcdError.SshAuthenticationFailed, subject, List(login?.Tried), offered, Skipped(login)) { Subject = subject };
     }
 
     private static EtcdSshAuthenticationException TooMany(Exception cause, string subject, SshLogin login) =>
-        new(cause, EtcdError.SshTooManyTries, subject, List(login.Tried), List(login.Untried), Skipped(login)) { Subject = subject };
+        new(cause, EtcdError.SshTooManyAuthenticationFailures, subject, List(login.Tried), List(login.Untried), Skipped(login)) { Subject = subject };
 
     private static string List(IReadOnlyList<string>? descriptions) =>
         descriptions is { Count: > 0 } ? string.Join("; ", descriptions) : "nothing";
@@ -129,6 +129,6 @@ internal static class SshErrors
     /// <summary>
     /// Sanitizes text from a peer, a file or an agent for use in a message: one line, no control characters, at most 300 characters.
     /// </summary>
-    public static string Plain(string message) =>
+    public static string Sanitize(string message) =>
         new string([.. message.Select(c => char.IsControl(c) ? ' ' : c).Take(300)]).Trim().TrimEnd('.');
 }

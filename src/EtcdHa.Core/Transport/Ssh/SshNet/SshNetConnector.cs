@@ -25,7 +25,7 @@ internal sealed class SshNetConnector : ISshConnector
     /// <param name="prompt">Prompts for passphrases, once per key for all hosts; null if prompting is not possible.</param>
     public SshNetConnector(ISshConnector? hops = null, ISshSecretPrompt? prompt = null, SshConnectionLog? log = null)
     {
-        _jumps = new SshJumps(hops ?? new SshConnectionPool(keepsIdle: false).Through(_ => this));
+        _jumps = new SshJumps(hops ?? new SshConnectionPool(keepsIdle: false).CreateConnector(_ => this));
         _ring = new SshKeyRing(prompt);
         _log = log ?? SshConnectionLog.None;
     }
@@ -34,11 +34,11 @@ internal sealed class SshNetConnector : ISshConnector
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <remarks>
-    /// Connection errors: SshHostUnreachable, SshHungUp, SshShutOut, SshConnectTimeout, SshNoCommonAlgorithm, SshConnectFailed.
+    /// Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm, SshConnectFailed.
     /// Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
     /// SshKnownHostsUnreadable, SshKnownHostsUnwritable.
-    /// Login errors: SshLoginRefused, SshTooManyTries, SshNoIdentity, SshPasswordExpired, SshQuestionNotAnswered.
-    /// If no credential is usable: SshIdentityFile…, SshPassphraseWrong, SshCertificate…, SshAgentUnavailable.
+    /// Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired, SshPromptUnsupported.
+    /// If no credential is usable: SshIdentityFile…, SshPassphraseIncorrect, SshCertificate…, SshAgentUnavailable.
     /// A jump host can cause the same errors, which then name the jump host, and also SshJumpForwardingRefused, SshUnreachableFromJumpHost
     /// and SshJumpChannelRefused.
     /// After a timeout or cancellation, the call returns immediately. The abandoned attempt rejects every host key and ends at its own
@@ -59,7 +59,7 @@ internal sealed class SshNetConnector : ISshConnector
             catch (SshSignerException e)
             {
                 // Each iteration decrypts or excludes one key, so the loop terminates.
-                await logins.LearnAsync(e, cancellationToken);
+                await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }
     }
@@ -83,7 +83,7 @@ internal sealed class SshNetConnector : ISshConnector
         try
         {
             await connected.WaitAsync(target.ConnectTimeout, cancellationToken);
-            Tell(target, login, attempt.Connection);
+            LogLogin(target, login, attempt.Connection);
             login.Dispose();
             return new SshNetTransport(target, attempt.Client, route, Clock);
         }
@@ -96,7 +96,7 @@ internal sealed class SshNetConnector : ISshConnector
         }
     }
 
-    private void Tell(ResolvedSshTarget target, SshLogin login, ConnectionInfo connection)
+    private void LogLogin(ResolvedSshTarget target, SshLogin login, ConnectionInfo connection)
     {
         string how = login.Tried is [.., var last] ? $"with {last}" : "without a key or password, because the host requires neither";
         _log.Verbose($"{target}: logged in {how}; {SshAlgorithms.Negotiated(connection)}");
@@ -120,9 +120,9 @@ internal sealed class SshNetConnector : ISshConnector
             Connection.ChannelCloseTimeout = ChannelCloseTimeout;
             Connection.MaxSessions = SshNetTransport.MaximumCommands;
             SshAlgorithms.Configure(Connection, knownHosts.KnownTypes(target.KnownHostsName), target.AllowWeakAlgorithms);
-            if (Verifier.WantsCertificate)
+            if (Verifier.RequestsCertificate)
             {
-                HostCertificateOffer.Add(Connection, target, Verifier.Counts);
+                HostCertificateOffer.Add(Connection, target, Verifier.IsAcceptable);
             }
 
             // SSH.NET does not track keep-alive replies, so only command timeouts detect a dead peer.
@@ -150,7 +150,7 @@ internal sealed class SshNetConnector : ISshConnector
         public void Abandon(Task connected)
         {
             Verifier.Close();
-            Blocking.Afterwards(connected, () =>
+            Blocking.CleanUpAfter(connected, () =>
             {
                 SshNetTransport.DisposeQuietly(Client);
                 _login.Dispose();

@@ -28,7 +28,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         Task written = Blocking.Run(Write);
 
         // A lost connection ends the command without a close from the host, and the writer may be waiting for the window.
-        Blocking.Afterwards(ended, channel.StopSending);
+        Blocking.CleanUpAfter(ended, channel.StopSending);
         _allEnded = Task.WhenAll(ended, output, errorOutput, written);
 
         // Stop waiting as soon as a reader fails, even if the command is still running. Do not wait for the writer, which may be blocked on
@@ -59,7 +59,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
     });
 
     /// <summary>Frees the channel without waiting for the host.</summary>
-    public void DisposeInBackground() => Blocking.Afterwards(_allEnded, () => SshNetTransport.DisposeQuietly(channel));
+    public void DisposeInBackground() => Blocking.CleanUpAfter(_allEnded, () => SshNetTransport.DisposeQuietly(channel));
 
     private void Read(Stream stream, bool isError)
     {
@@ -67,7 +67,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         int count;
         while ((count = stream.Read(buffer, 0, buffer.Length)) > 0)
         {
-            if (dialogue.Hear(buffer.AsSpan(0, count), isError) > SshNetTransport.MaximumOutput)
+            if (dialogue.Receive(buffer.AsSpan(0, count), isError) > SshNetTransport.MaximumOutput)
             {
                 throw new SshOutputLimitException();
             }

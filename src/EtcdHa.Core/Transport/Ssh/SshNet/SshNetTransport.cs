@@ -35,12 +35,12 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     private int _opened;
 
     public bool IsOpen => !_closing.IsCancellationRequested && client.IsConnected;
-    public bool CanConverse => !_crowded.IsCancellationRequested;
+    public bool SupportsDialogue => !_crowded.IsCancellationRequested;
 
     public Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken)
-        => ConverseAsync(command, SshDialogue.Of(standardInput), cancellationToken);
+        => ExecuteDialogueAsync(command, SshDialogue.Of(standardInput), cancellationToken);
 
-    public async Task<SshExecResult> ConverseAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
+    public async Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(command);
         using CancellationTokenRegistration makeRoom = _crowded.Token.Register(dialogue.End);

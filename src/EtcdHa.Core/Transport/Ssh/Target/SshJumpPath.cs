@@ -11,7 +11,7 @@ internal sealed class SshJumpPath(params string[] hosts)
     /// <returns>A new, longer path. This path is not changed.</returns>
     /// <exception cref="EtcdTopologyException"><c>SshJumpHostLoop</c>: the host is already on the path;
     /// <c>SshJumpHostsTooMany</c>.</exception>
-    public SshJumpPath Through(ResolvedSshTarget target, object subject)
+    public SshJumpPath Append(ResolvedSshTarget target, object subject)
     {
         string host = target.ToString();
         return hosts.Contains(host) ? throw new EtcdTopologyException(EtcdError.SshJumpHostLoop, host, hosts[0]) { Subject = subject }

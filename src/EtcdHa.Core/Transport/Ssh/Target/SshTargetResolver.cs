@@ -20,7 +20,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
     /// <c>SshJumpHostNested</c>, <c>SshJumpHostsTooMany</c>: the chain of jump hosts is invalid.</exception>
     /// <exception cref="EtcdSshConfigException">An explicitly named ssh_config is missing, or ssh_config is unreadable, malformed or uses
     /// an unsupported feature: <c>SshConfigMissing</c>, <c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>,
-    /// <c>SshConfigInvalid</c>, <c>SshConfigMatchUndecided</c>, <c>SshConfigUnsupported</c>.</exception>
+    /// <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c>, <c>SshConfigUnsupported</c>.</exception>
     public ResolvedSshTarget Resolve(EtcdMember member, EtcdTopology topology) =>
         Resolve(member.SshTarget ?? new EtcdSshTarget(member.Address, null, null), topology.Ssh, member);
 
@@ -80,7 +80,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             Notices = config.Notices,
         };
         SshSecrets forHops = new(null, null, null, passphrase);
-        return target with { JumpHosts = JumpHosts(hops ?? config.JumpHosts ?? [], own, shared, forHops, path.Through(target, subject)) };
+        return target with { JumpHosts = JumpHosts(hops ?? config.JumpHosts ?? [], own, shared, forHops, path.Append(target, subject)) };
     }
 
     // As in ssh, only the first hop may have its own jump hosts, because each later hop is reached through the previous hop.
@@ -102,7 +102,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
             foreach (ResolvedSshTarget next in (ResolvedSshTarget[])[.. resolved.JumpHosts, resolved with { JumpHosts = [] }])
             {
                 chain.Add(next);
-                path = path.Through(next, hop);
+                path = path.Append(next, hop);
             }
         }
 

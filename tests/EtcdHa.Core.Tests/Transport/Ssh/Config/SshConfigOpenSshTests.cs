@@ -123,7 +123,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
         Assert.Equal(
             expected["userknownhostsfile"].Single(),
             config.First("UserKnownHostsFile") is { } known
-                ? string.Join(' ', known.Arguments.Select(file => config.FillPath(file, known, "me", 22)))
+                ? string.Join(' ', known.Arguments.Select(file => config.ExpandPath(file, known, "me", 22)))
                 : $"{home}/.ssh/known_hosts {home}/.ssh/known_hosts2");
         if (config.All("IdentityFile").Count > 0)
         {
@@ -135,7 +135,7 @@ public sealed class SshConfigOpenSshTests : IDisposable
         Assert.Equal(
             expected["identityagent"].SingleOrDefault(),
             config.First("IdentityAgent") is { } agent
-                ? agent.Text.StartsWith('$') && !agent.Text.StartsWith("${", StringComparison.Ordinal) ? agent.Text : config.FillPath(agent.Text, agent, config.First("User")?.Text ?? Environment.UserName, 22)
+                ? agent.Text.StartsWith('$') && !agent.Text.StartsWith("${", StringComparison.Ordinal) ? agent.Text : config.ExpandPath(agent.Text, agent, config.First("User")?.Text ?? Environment.UserName, 22)
                 : null);
         Assert.Equal(expected["hostkeyalias"].SingleOrDefault(), config.First("HostKeyAlias")?.Text.ToLowerInvariant());
         Assert.Equal(

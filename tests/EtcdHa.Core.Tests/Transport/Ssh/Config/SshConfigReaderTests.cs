@@ -62,7 +62,7 @@ public sealed class SshConfigReaderTests
     {
         EtcdSshConfigException error = Assert.Throws<EtcdSshConfigException>(() => Read($"User me\nMatch {criteria}\n User ignored\n SendEnv LANG\n Port 2222"));
 
-        Assert.Equal("SshConfigMatchUndecided", error.ErrorId);
+        Assert.Equal("SshConfigMatchUnsupported", error.ErrorId);
         Assert.Contains($"{Main}:2 depends on '{name}'", error.Message, StringComparison.Ordinal);
         Assert.Contains($"Port at {Main}:5", error.Message, StringComparison.Ordinal);
     }
@@ -82,7 +82,7 @@ public sealed class SshConfigReaderTests
         SshConfig config = SshConfigReader.Read(Main, null, Query, files);
 
         Assert.Equal(("1", "two", "late"), (config.First("Port")?.Text, config.First("HostKeyAlias")?.Text, config.First("User")?.Text));
-        Assert.Equal("/home/me/late:1", config.First("User")?.Place);
+        Assert.Equal("/home/me/late:1", config.First("User")?.Location);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class SshConfigReaderTests
                 _ = config.HostName;
                 foreach (SshConfigValue value in config.All("IdentityFile"))
                 {
-                    config.FillPath(value.Text, value, "me", 22);
+                    config.ExpandPath(value.Text, value, "me", 22);
                 }
             }
             catch (EtcdSshConfigException)

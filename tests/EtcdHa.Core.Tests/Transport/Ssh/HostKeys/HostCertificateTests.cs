@@ -87,7 +87,7 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
         ResolvedSshTarget target = sshd.Target() with { HostName = "Etcd-0", Port = 2222 };
         HostCertificateCheck check = new(target, new KnownHosts([KnownHostsFile.Parse("known_hosts", text)]), new Clock());
 
-        check.Counts(certificate);
+        check.IsAcceptable(certificate);
 
         Assert.Equal(problem?.Replace("%fp", certificate.Ca.Fingerprint, StringComparison.Ordinal), check.Problem);
         Assert.Equal(text.Contains("@revoked", StringComparison.Ordinal) ? HostKeyStatus.Revoked : check.Ca.Status, check.Ca.Status);
@@ -101,7 +101,7 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
         SshCertificate certificate = Read(sshd.Certify("host_ed25519", "rsa-ca", "-h", "-n", "127.0.0.1", "-t", "ssh-rsa"));
         HostCertificateCheck check = new(sshd.Target(), new KnownHosts([KnownHostsFile.Parse("known_hosts", "@cert-authority * " + sshd.PublicKey("rsa-ca"))]), new Clock());
 
-        check.Counts(certificate);
+        check.IsAcceptable(certificate);
 
         Assert.Equal("the certificate is signed with ssh-rsa, which is not accepted", check.Problem);
     }

@@ -120,7 +120,7 @@ public sealed class KnownHostsStoreTests : IDisposable
         Assert.Equal(HostKeyStatus.Trusted, KnownHostsStore.Load(target).Check(target.KnownHostsName, Right).Status);
 
         File.WriteAllText(Known, $"etcd-0 {Right}\n", System.Text.Encoding.Unicode);
-        Assert.Equal("SshKnownHostsWide", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target)).ErrorId);
+        Assert.Equal("SshKnownHostsEncodingUnsupported", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target)).ErrorId);
     }
 
     [Fact]

@@ -107,10 +107,10 @@ public sealed class SshCertificateTests : IDisposable
     {
         Assert.SkipUnless(File.Exists(TestKeys.Keygen), "ssh-keygen is not installed");
         string key = Path.Combine(_folder.FullName, "key");
-        string authority = Path.Combine(_folder.FullName, "ca");
-        TestSshd.Run(TestKeys.Keygen, "-q", "-t", "ed25519", "-N", "", "-f", authority);
+        string ca = Path.Combine(_folder.FullName, "ca");
+        TestSshd.Run(TestKeys.Keygen, "-q", "-t", "ed25519", "-N", "", "-f", ca);
         TestSshd.Run(TestKeys.Keygen, "-q", "-t", type, "-N", "", "-f", key);
-        string output = TestSshd.Run(TestKeys.Keygen, ["-q", "-s", authority, .. options, key + ".pub"]);
+        string output = TestSshd.Run(TestKeys.Keygen, ["-q", "-s", ca, .. options, key + ".pub"]);
         Assert.True(File.Exists(key + "-cert.pub"), output);
         return SshKeyFiles.ReadCertificate(key + "-cert.pub");
     }

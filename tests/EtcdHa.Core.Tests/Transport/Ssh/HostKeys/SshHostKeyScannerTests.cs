@@ -25,7 +25,7 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
         Assert.Equal(names.Select(name => TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf(name + ".pub")).Split(' ')[1]), keys.Select(key => key.Fingerprint));
         Assert.Equal(names.Select(name => $"[127.0.0.1]:{sshd.Port} {sshd.PublicKey(name)}"), keys.Select(key => key.KnownHostsLine));
         Assert.Equal([EtcdSshHostKeyStatus.Known, EtcdSshHostKeyStatus.Unknown, EtcdSshHostKeyStatus.Revoked], keys.Select(key => key.Status));
-        Assert.Equal([known + ":1", null, known + ":2"], keys.Select(key => key.KnownAt));
+        Assert.Equal([known + ":1", null, known + ":2"], keys.Select(key => key.KnownHostsLocation));
         Assert.Contains("Connection from 127.0.0.1", sshd.Log, StringComparison.Ordinal);
         Assert.DoesNotContain("Accepted", sshd.Log, StringComparison.Ordinal);
     }
@@ -132,11 +132,11 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
         Assert.Equal(problem is null, certificate.Problem is null);
         Assert.Contains(problem ?? "", certificate.Problem ?? "", StringComparison.Ordinal);
         Assert.Equal(keys[0].Fingerprint, certificate.Fingerprint);
-        Assert.Equal(TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("ca.pub")).Split(' ')[1], certificate.AuthorityFingerprint);
+        Assert.Equal(TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("ca.pub")).Split(' ')[1], certificate.CaFingerprint);
         Assert.Equal(arguments.Split(' ')[2], Assert.Single(certificate.Principals!));
         Assert.Equal(arguments.Contains("2020", StringComparison.Ordinal), certificate.ValidBefore is not null);
         Assert.Equal($"@cert-authority [127.0.0.1]:{sshd.Port} {sshd.PublicKey("ca")}", certificate.KnownHostsLine);
-        Assert.Equal(status == EtcdSshHostKeyStatus.Unknown ? null : path + ":1", certificate.KnownAt);
-        Assert.All(keys.Take(3), key => Assert.Null(key.AuthorityFingerprint));
+        Assert.Equal(status == EtcdSshHostKeyStatus.Unknown ? null : path + ":1", certificate.KnownHostsLocation);
+        Assert.All(keys.Take(3), key => Assert.Null(key.CaFingerprint));
     }
 }

@@ -14,7 +14,7 @@ public sealed class LoopbackProxyTests
     public async Task Only_who_tells_the_secret_is_let_in_and_then_the_port_is_closed()
     {
         using LoopbackProxy door = new();
-        Task<Socket> admitted = door.AdmitAsync();
+        Task<Socket> admitted = door.WaitForClientAsync();
         string secret = Convert.ToBase64String(Encoding.ASCII.GetBytes($"{LoopbackProxy.UserName}:{door.Password}"));
         using Socket silent = await ConnectAsync(door);
 
@@ -38,7 +38,7 @@ public sealed class LoopbackProxyTests
     public async Task A_door_that_is_closed_lets_nobody_in()
     {
         LoopbackProxy door = new();
-        Task<Socket> admitted = door.AdmitAsync();
+        Task<Socket> admitted = door.WaitForClientAsync();
 
         door.Dispose();
         door.Dispose();

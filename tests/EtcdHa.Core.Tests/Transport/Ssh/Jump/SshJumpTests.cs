@@ -228,7 +228,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         TestSshd[] chain = await StartAsync(2);
         using SshConnectionPool hops = new();
 
-        IReadOnlyList<EtcdSshHostKey> keys = await SshHostKeyScanner.ScanAsync(Through(chain), hops.Through(own => new SshNetConnector(own)), Token);
+        IReadOnlyList<EtcdSshHostKey> keys = await SshHostKeyScanner.ScanAsync(Through(chain), hops.CreateConnector(own => new SshNetConnector(own)), Token);
 
         Assert.Equal(["ssh-ed25519", "ecdsa-sha2-nistp256", "ssh-rsa"], keys.Select(key => key.Type));
         Assert.Equal(EtcdSshHostKeyStatus.Known, keys[0].Status);
@@ -241,7 +241,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         TestSshd hop = Keep(await TestSshd.StartAsync());
         ResolvedSshTarget target = Through(hop, Host);
         using SshConnectionPool pool = new();
-        ISshConnector connector = pool.Through(own => new SshNetConnector(own));
+        ISshConnector connector = pool.CreateConnector(own => new SshNetConnector(own));
 
         await using ISshTransport worked = await connector.ConnectAsync(target.JumpHosts[0], Token);
         ISshTransport behind = await connector.ConnectAsync(target, Token);

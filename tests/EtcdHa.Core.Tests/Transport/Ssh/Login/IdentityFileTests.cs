@@ -144,13 +144,13 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         TestPrompt second = new("wrong", Passphrase);
 
         EtcdSshAuthenticationException given = await Refused(
-            new SshNetConnector(), sshd.With(key) with { KeyPassphrase = TestKeys.Secret("wrong one") }, "SshPassphraseWrong");
-        EtcdSshAuthenticationException asked = await Refused(new SshNetConnector(null, prompt), sshd.With(key), "SshPassphraseWrong");
+            new SshNetConnector(), sshd.With(key) with { KeyPassphrase = TestKeys.Secret("wrong one") }, "SshPassphraseIncorrect");
+        EtcdSshAuthenticationException requested = await Refused(new SshNetConnector(null, prompt), sshd.With(key), "SshPassphraseIncorrect");
         await using ISshTransport transport = await new SshNetConnector(null, second).ConnectAsync(sshd.With(key), Token);
 
         Assert.Equal([(key, false), (key, true), (key, true)], prompt.Questions);
         Assert.Equal([(key, false), (key, true)], second.Questions);
-        Assert.DoesNotContain("wrong one", given.ToString() + asked, StringComparison.Ordinal);
+        Assert.DoesNotContain("wrong one", given.ToString() + requested, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -182,7 +182,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         sshd.Authorize(key + ".pub");
         TestSshd.Run("/bin/chmod", mode, key);
 
-        EtcdSshAuthenticationException error = await Refused(new SshNetConnector(), sshd.With(key), "SshIdentityFileExposed");
+        EtcdSshAuthenticationException error = await Refused(new SshNetConnector(), sshd.With(key), "SshIdentityFilePermissionsTooOpen");
 
         Assert.Contains("chmod 600 " + key, error.RecommendedAction, StringComparison.Ordinal);
     }
@@ -212,9 +212,9 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
     public async Task Public_keys_certificates_and_hardware_keys_are_told_apart()
     {
         TestSshd sshd = fixture.Sshd;
-        string authority = TestKeys.Create(sshd, "apart-ca", "ed25519", "");
+        string ca = TestKeys.Create(sshd, "apart-ca", "ed25519", "");
         string key = TestKeys.Create(sshd, "apart", "ed25519", "");
-        string certificate = TestKeys.Sign(sshd, authority, key, "-n", "root");
+        string certificate = TestKeys.Sign(sshd, ca, key, "-n", "root");
         string hardware = sshd.PathOf("hardware");
         File.WriteAllText(hardware, HardwareKey);
         TestSshd.Run("/bin/chmod", "600", hardware);
@@ -223,7 +223,7 @@ public sealed class IdentityFileTests(SshdFixture fixture) : IClassFixture<SshdF
         await Refused(new SshNetConnector(), sshd.With(certificate), "SshIdentityFileCertificate");
         await Refused(new SshNetConnector(), sshd.With(hardware), "SshIdentityFileHardware");
         await Refused(new SshNetConnector(), sshd.With(sshd.PathOf("none")), "SshIdentityFileUnreadable");
-        await Refused(new SshNetConnector(), sshd.With(), "SshNoIdentity");
+        await Refused(new SshNetConnector(), sshd.With(), "SshIdentityNotFound");
     }
 
     // The clear half of a key as ssh-keygen -t ed25519-sk writes it, its private half left out.

@@ -67,7 +67,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         ResolvedSshTarget target = sshd.With(sshd.PathOf("user")) with { IdentityAgent = agent.Socket, IdentitiesOnly = true };
 
         await using ISshTransport transport = await Connector.ConnectAsync(target, Token);
-        EtcdSshAuthenticationException error = await Refused(target with { IdentityFiles = [], IdentitiesOnly = false }, "SshTooManyTries");
+        EtcdSshAuthenticationException error = await Refused(target with { IdentityFiles = [], IdentitiesOnly = false }, "SshTooManyAuthenticationFailures");
 
         Assert.Contains("Tried: the agent's key many0 (ssh-ed25519 " + TestKeys.Fingerprint(sshd.PathOf("many0.pub")), error.Message, StringComparison.Ordinal);
         Assert.Contains("Not tried: the agent's key many", error.Message, StringComparison.Ordinal);
@@ -84,7 +84,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         agent.Add("agent secret", "-x");
 
         // A locked agent lists no keys.
-        await Refused(sshd.With() with { IdentityAgent = agent.Socket }, "SshNoIdentity");
+        await Refused(sshd.With() with { IdentityAgent = agent.Socket }, "SshIdentityNotFound");
         EtcdSshAuthenticationException error = await Refused(sshd.With() with { IdentityAgent = sshd.PathOf("no.sock") }, "SshAgentUnavailable");
         await using ISshTransport transport = await Connector.ConnectAsync(sshd.Target() with { IdentityAgent = sshd.PathOf("no.sock") }, Token);
 
@@ -130,7 +130,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         Assert.Contains($"logged in with {certificate}, a certificate for {sshd.UserName} (", _log.Text, StringComparison.Ordinal);
 
         File.Delete(certificate);
-        await Refused(sshd.With(key), "SshLoginRefused");
+        await Refused(sshd.With(key), "SshAuthenticationFailed");
         await using ISshTransport byName = await Connector.ConnectAsync(sshd.With(key) with { CertificateFiles = [named] }, Token);
         Assert.Contains($"logged in with {named}", _log.Text, StringComparison.Ordinal);
 
@@ -148,7 +148,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     public async Task A_certificate_that_cannot_work_is_explained_and_not_sent()
     {
         await using TestSshd sshd = await StartTrustingAsync();
-        string authority = sshd.PathOf("ca");
+        string ca = sshd.PathOf("ca");
         string expired = Certified(sshd, "expired", "-V", "20200101:20200201");
         string early = Certified(sshd, "early", "-V", "20900101:20900201");
         string hosts = Certified(sshd, "hosts", "-h");
@@ -156,23 +156,23 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         File.WriteAllText(damaged + "-cert.pub", File.ReadAllText(damaged + "-cert.pub").Replace("AAAA", "AAAB", StringComparison.Ordinal));
         string alone = Certified(sshd, "alone");
 
-        EtcdSshAuthenticationException error = await Refused(sshd.With(expired), "SshLoginRefused");
+        EtcdSshAuthenticationException error = await Refused(sshd.With(expired), "SshAuthenticationFailed");
         Assert.Contains($"The certificate '{expired}-cert.pub' has expired. It was valid from 2020-01-01", error.Message, StringComparison.Ordinal);
-        Assert.Contains("is not valid yet: it is valid from 2090-01-0", (await Refused(sshd.With(early), "SshLoginRefused")).Message, StringComparison.Ordinal);
-        Assert.Contains("is a host certificate", (await Refused(sshd.With(hosts), "SshLoginRefused")).Message, StringComparison.Ordinal);
-        Assert.Contains("is not an OpenSSH certificate", (await Refused(sshd.With(damaged), "SshLoginRefused")).Message, StringComparison.Ordinal);
-        await Refused(sshd.With() with { CertificateFiles = [alone + "-cert.pub"] }, "SshCertificateWithoutKey");
+        Assert.Contains("is not valid yet: it is valid from 2090-01-0", (await Refused(sshd.With(early), "SshAuthenticationFailed")).Message, StringComparison.Ordinal);
+        Assert.Contains("is a host certificate", (await Refused(sshd.With(hosts), "SshAuthenticationFailed")).Message, StringComparison.Ordinal);
+        Assert.Contains("is not an OpenSSH certificate", (await Refused(sshd.With(damaged), "SshAuthenticationFailed")).Message, StringComparison.Ordinal);
+        await Refused(sshd.With() with { CertificateFiles = [alone + "-cert.pub"] }, "SshCertificateKeyNotFound");
         Assert.DoesNotContain("CERT", sshd.Log, StringComparison.Ordinal);
 
         string stranger = Certified(sshd, "stranger-cert", "-n", "somebody-else");
-        error = await Refused(sshd.With(stranger), "SshLoginRefused");
+        error = await Refused(sshd.With(stranger), "SshAuthenticationFailed");
         Assert.Contains("a certificate for somebody-else", error.Message, StringComparison.Ordinal);
         Assert.Contains(TestKeys.Fingerprint(stranger + ".pub"), error.Message, StringComparison.Ordinal);
 
         string Certified(TestSshd server, string name, params string[] options)
         {
             string key = TestKeys.Create(server, name, "ed25519", "");
-            TestKeys.Sign(server, authority, key, [.. options.Contains("-n") ? [] : (string[])["-n", server.UserName], .. options]);
+            TestKeys.Sign(server, ca, key, [.. options.Contains("-n") ? [] : (string[])["-n", server.UserName], .. options]);
             return key;
         }
     }
@@ -194,12 +194,12 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         Assert.DoesNotContain("pässw0rd", _log.Text, StringComparison.Ordinal);
         Assert.Equal(0, sshd.LogCount("Failed " + method));
 
-        EtcdSshAuthenticationException error = await Refused(target with { Password = TestKeys.Secret("wr0ng") }, "SshLoginRefused");
+        EtcdSshAuthenticationException error = await Refused(target with { Password = TestKeys.Secret("wr0ng") }, "SshAuthenticationFailed");
         Assert.EndsWith($"the password ({method})", error.Message[..error.Message.IndexOf(". The host offers", StringComparison.Ordinal)], StringComparison.Ordinal);
         Assert.DoesNotContain("wr0ng", error.ToString(), StringComparison.Ordinal);
         Assert.Equal(1, await FailuresAsync(sshd));
 
-        await Refused(target, "SshLoginRefused");
+        await Refused(target, "SshAuthenticationFailed");
         Assert.Equal(1, await FailuresAsync(sshd));
     }
 
@@ -267,7 +267,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxAuthTries 1");
 
-        EtcdSshAuthenticationException error = await Refused(sshd.With(), "SshNoIdentity");
+        EtcdSshAuthenticationException error = await Refused(sshd.With(), "SshIdentityNotFound");
         await using ISshTransport transport = await Connector.ConnectAsync(sshd.Target(), Token);
 
         Assert.EndsWith("The host offers: publickey.", error.Message, StringComparison.Ordinal);

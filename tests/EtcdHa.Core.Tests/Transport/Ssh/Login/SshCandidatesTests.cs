@@ -25,7 +25,7 @@ public sealed class SshCandidatesTests
     [Fact]
     public void A_file_that_cannot_sign_is_told_unless_the_agent_signs_for_it()
     {
-        EtcdSshAuthenticationException problem = new(EtcdError.SshIdentityFileExposed, "/a");
+        EtcdSshAuthenticationException problem = new(EtcdError.SshIdentityFilePermissionsTooOpen, "/a");
         SshIdentityFile[] files = [new("/a", Keys[0]) { Problem = problem }, new("/b", Keys[1]) { Problem = problem }, new("/c", (SshHostKey?)null) { Problem = problem }];
 
         Assert.Equal("/a, in the agent", Order(files, [new(Keys[0], null, "a")], true, out IReadOnlyList<EtcdSshAuthenticationException> skipped));

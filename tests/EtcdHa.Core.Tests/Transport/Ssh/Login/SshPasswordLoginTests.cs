@@ -18,5 +18,5 @@ public sealed class SshPasswordLoginTests
     [InlineData("PIN: ", false)]
     [InlineData("", false)]
     public void Only_a_question_for_the_accounts_password_is_answered(string question, bool isAnswered)
-        => Assert.Equal(isAnswered, SshPasswordLogin.AsksForPassword(question));
+        => Assert.Equal(isAnswered, SshPasswordLogin.IsPasswordPrompt(question));
 }

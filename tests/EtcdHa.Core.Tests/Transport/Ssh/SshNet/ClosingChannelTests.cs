@@ -23,7 +23,7 @@ public sealed class ClosingChannelTests(SshdFixture fixture) : IClassFixture<Ssh
     public async Task Input_that_ends_while_the_channel_closes_sends_no_EOF()
     {
         var dialogue = new SshDialogue();
-        _ = dialogue.Ask("line\n"u8.ToArray(), "never"u8.ToArray());
+        _ = dialogue.Send("line\n"u8.ToArray(), "never"u8.ToArray());
         var log = new SendLog((name, _) =>
         {
             if (name == Close)
@@ -35,7 +35,7 @@ public sealed class ClosingChannelTests(SshdFixture fixture) : IClassFixture<Ssh
         });
         await using SshNetTransport transport = await ConnectAsync(log);
 
-        SshExecResult result = await transport.ConverseAsync("read line; exit 3", dialogue, Token);
+        SshExecResult result = await transport.ExecuteDialogueAsync("read line; exit 3", dialogue, Token);
 
         Assert.Equal(3, result.ExitStatus);
         await AssertNothingFollowsCloseAsync(transport, log);
@@ -75,8 +75,8 @@ public sealed class ClosingChannelTests(SshdFixture fixture) : IClassFixture<Ssh
         await using SshNetTransport transport = await ConnectAsync(log);
         using CancellationTokenSource cancel = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var dialogue = new SshDialogue();
-        Task started = dialogue.Ask("x"u8.ToArray(), "up"u8.ToArray())!;
-        Task running = transport.ConverseAsync($"echo up; echo up >&2; until [ -e {flag} ]; do sleep 0.05; done", dialogue, cancel.Token);
+        Task started = dialogue.Send("x"u8.ToArray(), "up"u8.ToArray())!;
+        Task running = transport.ExecuteDialogueAsync($"echo up; echo up >&2; until [ -e {flag} ]; do sleep 0.05; done", dialogue, cancel.Token);
         await started.WaitAsync(Token);
 
         await cancel.CancelAsync();

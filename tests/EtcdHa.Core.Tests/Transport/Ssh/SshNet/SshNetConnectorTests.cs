@@ -37,7 +37,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         string locked = sshd.CreateKey("locked", "ed25519", "correct horse");
 
         EtcdSshAuthenticationException error = await Refused<EtcdSshAuthenticationException>(
-            sshd.Target() with { IdentityFiles = [stranger, locked] }, "SshLoginRefused");
+            sshd.Target() with { IdentityFiles = [stranger, locked] }, "SshAuthenticationFailed");
 
         Assert.Contains(stranger, error.Message, StringComparison.Ordinal);
         Assert.Contains("The host offers: publickey.", error.Message, StringComparison.Ordinal);
@@ -215,7 +215,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         }
 
         Assert.Equal("Revoked", sshd.Judge(sshd.KnownHosts("%h " + sshd.PublicKey("host_ed25519")), "-o", "RevokedHostKeys=" + list));
-        await Refused<EtcdSshHostKeyException>(target with { RevokedHostKeysFiles = [sshd.PathOf("no-list")] }, "SshRevokedKeysUnusable");
+        await Refused<EtcdSshHostKeyException>(target with { RevokedHostKeysFiles = [sshd.PathOf("no-list")] }, "SshRevokedKeysInvalid");
     }
 
     [Fact]
@@ -234,14 +234,14 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
     public async Task Only_the_pinned_key_is_accepted()
     {
         TestSshd sshd = fixture.Sshd;
-        string right = TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("host_ed25519.pub")).Split(' ')[1];
+        string valid = TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("host_ed25519.pub")).Split(' ')[1];
         string wrong = TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("user.pub")).Split(' ')[1];
         ResolvedSshTarget target = sshd.Target() with { KnownHostsFiles = [], HostKeyPolicy = EtcdHostKeyPolicy.Pinned };
 
-        await using ISshTransport transport = await _connector.ConnectAsync(target with { HostKeyFingerprint = right }, Token);
+        await using ISshTransport transport = await _connector.ConnectAsync(target with { HostKeyFingerprint = valid }, Token);
         EtcdSshHostKeyException error = await Refused<EtcdSshHostKeyException>(target with { HostKeyFingerprint = wrong }, "SshHostKeyPinMismatch");
 
-        Assert.Contains(right, error.Message, StringComparison.Ordinal);
+        Assert.Contains(valid, error.Message, StringComparison.Ordinal);
         Assert.Contains(wrong, error.Message, StringComparison.Ordinal);
         await Refused<EtcdSshHostKeyException>(target with { HostKeyFingerprint = null }, "SshHostKeyPinMismatch");
     }
@@ -321,7 +321,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         TestSshd sshd = fixture.Sshd;
         using StallingPeer peer = new("HTTP/1.1 400 Bad Request\r\n\r\n", close: true);
 
-        await Refused<EtcdSshException>(sshd.Target() with { Port = peer.Port }, "SshHungUp");
+        await Refused<EtcdSshException>(sshd.Target() with { Port = peer.Port }, "SshConnectionClosed");
     }
 
     private static async Task<string> Output(ISshTransport transport, string command) =>

@@ -120,7 +120,7 @@ public sealed class SshdLimitTests
 
         EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => connector.ConnectAsync(sshd.Target(), Token));
 
-        Assert.Equal("SshHungUp", error.ErrorId);
+        Assert.Equal("SshConnectionClosed", error.ErrorId);
         Assert.Contains(string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{sshd.Port}"), error.Message, StringComparison.Ordinal);
         Assert.Equal(RetryingSshConnector.MaximumAttempts - 1, pauses.Count);
         Assert.All(pauses, pause => Assert.InRange(pause, TimeSpan.FromMilliseconds(50), RetryingSshConnector.MaximumPause));
@@ -139,14 +139,14 @@ public sealed class SshdLimitTests
 
         EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => new SshNetConnector().ConnectAsync(target, Token));
 
-        Assert.Equal(hungUp, error.ErrorId == "SshHungUp");
+        Assert.Equal(hungUp, error.ErrorId == "SshConnectionClosed");
     }
 
     [Theory]
-    [InlineData("Not allowed at this time\r\n", "SshShutOut", "PerSourcePenalties", false)]
-    [InlineData("Not allowed at this time\r\n", "SshShutOut", "PerSourcePenalties", true)]
-    [InlineData("Exceeded MaxStartups\r\n", "SshHungUp", "MaxStartups", false)]
-    [InlineData("You are not welcome from 127.0.0.1.\nGo away", "SshHungUp", "MaxStartups", false)]
+    [InlineData("Not allowed at this time\r\n", "SshRateLimited", "PerSourcePenalties", false)]
+    [InlineData("Not allowed at this time\r\n", "SshRateLimited", "PerSourcePenalties", true)]
+    [InlineData("Exceeded MaxStartups\r\n", "SshConnectionClosed", "MaxStartups", false)]
+    [InlineData("You are not welcome from 127.0.0.1.\nGo away", "SshConnectionClosed", "MaxStartups", false)]
     public async Task B27_what_a_host_says_before_it_hangs_up_is_shown_with_the_limit_it_means(string says, string errorId, string limit, bool jumps)
     {
         using StallingPeer peer = new(says, close: true);
@@ -178,16 +178,16 @@ public sealed class SshdLimitTests
 
         EtcdSshException error = await Assert.ThrowsAsync<EtcdSshException>(() => connector.ConnectAsync(target, Token));
 
-        Assert.Equal("SshShutOut", error.ErrorId);
+        Assert.Equal("SshRateLimited", error.ErrorId);
         Assert.InRange(pauses.Count, 1, 3);
         Assert.InRange(pauses.Sum(pause => pause.TotalSeconds), 22, 45);
         Assert.Contains("WARNING 127.0.0.1:", log.Text, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("SshLoginRefused", "10.0.0.6")]
+    [InlineData("SshAuthenticationFailed", "10.0.0.6")]
     [InlineData("SshHostUnreachable", "10.0.0.6")]
-    [InlineData("SshHungUp", "jump.example.com")]
+    [InlineData("SshConnectionClosed", "jump.example.com")]
     public async Task What_another_attempt_cannot_mend_or_has_been_tried_already_is_not_tried_again(string errorId, string subject)
     {
         int attempts = 0;
