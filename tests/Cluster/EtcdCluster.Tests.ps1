@@ -27,7 +27,7 @@ BeforeAll {
     Import-Module EtcdHa
     . $PSScriptRoot/BeEtcdConformant.ps1
     $staging = if ($StagingPath) { @{ StagingPath = $StagingPath } } else { @{} }
-    $quorum = Get-EtcdQuorum $Topology @staging
+    $quorum = (Get-EtcdCluster $Topology @staging -ThroughSsh -Timeout 30).Quorum
     $health = Test-EtcdClusterHealth $Topology @staging -WarningAction SilentlyContinue
     $files = Test-EtcdMemberFiles $Topology @staging
 }
@@ -36,7 +36,7 @@ Describe 'The cluster' -Tag ReadOnly {
     It 'has a leader and tolerates the failure of a member' {
         $quorum.HasQuorum | Should -BeTrue -Because "$($quorum.Summary)"
         $quorum.Leader | Should -Not -BeNullOrEmpty
-        if ($quorum.Voters -gt 2) { $quorum.SpareFailures | Should -BeGreaterThan 0 -Because "$($quorum.Summary)" }
+        if ($quorum.Voters -gt 2) { $quorum.FaultTolerance | Should -BeGreaterThan 0 -Because "$($quorum.Summary)" }
     }
 
     It 'has only members that are in the topology' {

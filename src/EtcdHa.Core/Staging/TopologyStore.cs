@@ -7,50 +7,80 @@ namespace EtcdHa.Core.Staging;
 
 internal static class TopologyStore
 {
-    /// <summary>Reads a topology file; relative paths in it become relative to the file.</summary>
-    /// <exception cref="EtcdTopologyException">The file is not a topology, with line and column; <c>TopologyFileUnreadable</c>: it cannot
-    /// be read.</exception>
+    /// <summary>Reads a topology file. Relative paths in the file are resolved against the file's folder.</summary>
+    /// <exception cref="EtcdTopologyException">The file is not a valid topology (the error has the line and column);
+    /// <c>TopologyFileUnreadable</c>: the file cannot be read.</exception>
     public static EtcdTopology Load(string path) => At(path, TopologyFile.Read(WorkstationFile.Read(path), path));
 
-    // The topology as it is when read from that path.
+    // Returns the topology with its file path set, and with relative paths resolved against that file's folder.
     private static EtcdTopology At(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path) ?? "";
-        string AbsolutePath(string file) => file.StartsWith('~') ? file : Path.GetFullPath(file, folder);
-        IReadOnlyList<string>? Absolute(IReadOnlyList<string>? files) => files?.Select(AbsolutePath).ToArray();
+        return MapPaths(topology, file => file.StartsWith('~') ? file : Path.GetFullPath(file, folder)) with { Path = path };
+    }
 
-        // $NAME stands for what an environment variable holds, as in ssh_config.
-        string? AbsoluteAgent(string? agent)
-            => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : AbsolutePath(agent);
-        T AbsoluteOptions<T>(T ssh)
+    // The text for a file at that path. Paths inside the file's git repository, or else inside its folder, become relative and use
+    // slashes, so that the file works in a colleague's checkout on any operating system.
+    private static string TextAt(string path, EtcdTopology topology)
+    {
+        string folder = Path.GetDirectoryName(path)!;
+        string? repository = folder;
+        while (repository is not null && !Path.Exists(Path.Combine(repository, ".git")))
+        {
+            repository = Path.GetDirectoryName(repository);
+        }
+
+        return TopologyFile.Write(MapPaths(topology, file => IsInside(repository ?? folder, file) ? Relative(folder, file) : file));
+
+        static bool IsInside(string root, string file) => Path.IsPathFullyQualified(file)
+            && Path.GetPathRoot(file)!.Equals(Path.GetPathRoot(root), StringComparison.OrdinalIgnoreCase)
+            && Relative(root, file).StartsWith("./", StringComparison.Ordinal);
+
+        // The leading "./" keeps a file named "none" or "~key" from being read as something else.
+        static string Relative(string from, string file)
+        {
+            string relative = Path.GetRelativePath(from, file).Replace(Path.DirectorySeparatorChar, '/');
+            return relative.StartsWith("../", StringComparison.Ordinal) ? relative : "./" + relative;
+        }
+    }
+
+    private static EtcdTopology MapPaths(EtcdTopology topology, Func<string, string> map)
+    {
+        IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files?.Select(map).ToArray();
+
+        // As in ssh_config, $NAME refers to an environment variable.
+        string? MapAgent(string? agent)
+            => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : map(agent);
+        T MapOptions<T>(T ssh)
             where T : EtcdSshOptions
         {
             EtcdSshOptions options = ssh;
             return (T)(options with
             {
-                IdentityFile = Absolute(ssh.IdentityFile),
-                CertificateFile = Absolute(ssh.CertificateFile),
-                IdentityAgent = AbsoluteAgent(ssh.IdentityAgent),
-                KnownHostsFile = Absolute(ssh.KnownHostsFile),
-                JumpHost = ssh.JumpHost?.Select(AbsoluteTarget).ToArray(),
+                IdentityFile = Map(ssh.IdentityFile),
+                CertificateFile = Map(ssh.CertificateFile),
+                IdentityAgent = MapAgent(ssh.IdentityAgent),
+                KnownHostsFile = Map(ssh.KnownHostsFile),
+                JumpHost = ssh.JumpHost?.Select(MapTarget).ToArray(),
             });
         }
 
-        EtcdSshTarget AbsoluteTarget(EtcdSshTarget target) => AbsoluteOptions(target) with
+        EtcdSshTarget MapTarget(EtcdSshTarget target) => MapOptions(target) with
         {
-            ConfigFile = target.ConfigFile is null or "none" ? target.ConfigFile : AbsolutePath(target.ConfigFile),
+            ConfigFile = target.ConfigFile is null or "none" ? target.ConfigFile : map(target.ConfigFile),
         };
         return topology with
         {
-            Path = path,
-            Ssh = AbsoluteOptions(topology.Ssh),
-            ControlPlane = topology.ControlPlane?.Select(AbsoluteTarget).ToArray(),
-            Members = [.. topology.Members.Select(m => m with { SshTarget = m.SshTarget is null ? null : AbsoluteTarget(m.SshTarget) })],
+            Ssh = MapOptions(topology.Ssh),
+            ControlPlane = topology.ControlPlane?.Select(MapTarget).ToArray(),
+            Members = [.. topology.Members.Select(m => m with { SshTarget = m.SshTarget is null ? null : MapTarget(m.SshTarget) })],
         };
     }
 
-    /// <summary>Changes a topology file in place. Only the values that change are edited: comments, key order, quoting, relative paths,
-    /// line endings, byte order mark and file mode stay.</summary>
+    /// <summary>
+    /// Edits a topology file in place. Only changed values are edited. Comments, key order, quoting, relative paths, line endings, byte
+    /// order mark and file mode are preserved.
+    /// </summary>
     /// <param name="change">Receives the topology as <see cref="Load"/> returns it.</param>
     /// <exception cref="EtcdTopologyException">The file cannot be read as a topology.</exception>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>: the file is unchanged.</exception>
@@ -60,7 +90,7 @@ internal static class TopologyStore
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
         EtcdTopology desired = change(old);
 
-        // If the smallest edit is not enough, the second attempt also rewrites values that the file only spells differently.
+        // If the minimal edit is not enough, a second attempt also rewrites values that differ only in notation.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "its YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
@@ -79,13 +109,14 @@ internal static class TopologyStore
             }
         }
 
-        // The default API version depends on the Kubernetes version, so a file that spells it out must follow an upgrade.
-        YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TopologyFile.Write(topology)
-            + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.Differing(topology) is null
+        // The default API version depends on the Kubernetes version. If the file sets the API version explicitly, an upgrade must update
+        // it.
+        YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
+            + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
     }
 
-    /// <summary>The topology of a file; null if the file is missing or is not a valid topology.</summary>
+    /// <summary>Reads a topology file. Returns null if the file is missing or is not a valid topology.</summary>
     public static EtcdTopology? TryLoad(string path)
     {
         try
@@ -98,25 +129,27 @@ internal static class TopologyStore
         }
     }
 
-    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: it cannot be read.</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the file cannot be read.</exception>
     public static KubeadmConfigText LoadKubeadmConfig(string path) =>
         new(path, WorkstationFile.Read(path));
 
-    /// <summary>Writes a topology file atomically. A file that means the same is not touched; another topology is edited in
-    /// place.</summary>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileExists</c>: a file that differs is there and <paramref name="replace"/> is
-    /// false; <c>TopologyFileUnwritable</c>.</exception>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: what is there cannot be compared.</exception>
+    /// <summary>
+    /// Writes a topology file atomically. An existing file with an equivalent topology is not changed. A file with a different topology is
+    /// edited in place.
+    /// </summary>
+    /// <exception cref="EtcdStagingException"><c>FileAlreadyExists</c>: a different file exists and <paramref name="replace"/> is false;
+    /// <c>TopologyFileUnwritable</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the existing file cannot be read for comparison.</exception>
     public static void Export(EtcdTopology topology, string path, bool withSchema, bool replace)
     {
         topology = Exported(topology);
         if (TryLoad(path) is not { } existing)
         {
-            WorkstationFile.Write(TopologyFile.Write(topology), path, replace);
+            WorkstationFile.Write(TextAt(path, topology), path, replace);
         }
         else if (TopologyFile.Write(Exported(existing)) != TopologyFile.Write(At(path, topology)))
         {
-            Update(path, _ => replace ? topology : throw new EtcdStagingException(EtcdError.TopologyFileExists, path));
+            Update(path, _ => replace ? topology : throw new EtcdStagingException(EtcdError.FileAlreadyExists, path));
         }
 
         if (withSchema)
@@ -125,7 +158,7 @@ internal static class TopologyStore
         }
     }
 
-    // An exported token counts as given, whoever generated it.
+    // An exported token is treated as explicitly set, even if it was generated.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

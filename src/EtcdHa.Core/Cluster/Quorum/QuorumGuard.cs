@@ -10,8 +10,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// The one door to a running etcd: whatever ends or restarts one passes here first, on a view made just before, and is proven here
-/// afterwards. One disturbance at a time, under the locks of the cluster's hosts.
+/// Protects the quorum. Every action that stops or restarts etcd is first checked here against a fresh view of the cluster, and the
+/// member's recovery is verified here afterwards. Only one disruption runs at a time, under the locks of the cluster's hosts.
 /// </summary>
 internal sealed class QuorumGuard(
     EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, OperationSettings settings, OperationLog log,
@@ -21,13 +21,13 @@ internal sealed class QuorumGuard(
     private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
 
     // A longer wait gets a warning, because the command would seem to hang.
-    private static readonly TimeSpan SilentTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
-    private readonly HealthReasons _reasons = new(hosts);
+    private readonly UnhealthyReasons _reasons = new(hosts);
     private ClusterView? _lost;
 
-    /// <summary>For callers that wait for a member after <see cref="WaitForRecoveryAsync"/>.</summary>
+    /// <summary>The crash back-off handler, for callers that keep waiting for a member after <see cref="WaitForRecoveryAsync"/>.</summary>
     public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
 
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
@@ -38,7 +38,7 @@ internal sealed class QuorumGuard(
 
     /// <summary>Refuses when a check of <see cref="NextStartRule"/> fails for one of the members. Skips hosts that cannot be
     /// reached.</summary>
-    /// <exception cref="EtcdHostException">The refusal; nothing was changed.</exception>
+    /// <exception cref="EtcdHostException">A check failed; nothing was changed.</exception>
     public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
     {
         EtcdHostException?[] refusals = await Task.WhenAll(members.Select(async member =>
@@ -51,19 +51,21 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>Refuses a disruption that no waiting could make safe. It does not replace the check just before the disruption.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>; nothing was changed.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
     public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
         => RequirePossibleAsync([disruption], cancellationToken);
 
-    /// <summary>The same for members that are disrupted one at a time.</summary>
+    /// <summary>Refuses a rolling action, one member at a time, if no waiting could make it safe for one of the members.</summary>
     public Task RequirePossibleAsync(EtcdQuorumStep step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
 
-    /// <summary>Takes the locks of all hosts that can be reached. Two runs that each hold a majority have one in common: so a host that
-    /// cannot be reached keeps nobody from working, and no two work at the same time.</summary>
-    /// <param name="members">Those to be worked on.</param>
-    /// <exception cref="EtcdLockException">Another run works on one of the hosts; nothing was touched.</exception>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: too few hosts can be reached.</exception>
+    /// <summary>
+    /// Locks all reachable hosts, and requires a majority. Any two majorities share a host, so two runs cannot work at the same time, and
+    /// an unreachable host does not block a run.
+    /// </summary>
+    /// <param name="members">The members that will be changed.</param>
+    /// <exception cref="EtcdLockException">Another run has locked one of the hosts; nothing was changed.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: too few hosts are reachable.</exception>
     public async Task LockAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         int all = topology.Members.Count;
@@ -71,24 +73,25 @@ internal sealed class QuorumGuard(
         if (locked <= all / 2 && !settings.MayLoseQuorum)
         {
             string names = string.Join(", ", members.Select(m => m.Name));
-            string why = $"only {locked} of {all} hosts can be reached by SSH, so that another run at work cannot be excluded";
+            string why = $"only {locked} of {all} hosts are reachable over SSH, so another run could be changing the cluster";
             throw new EtcdClusterException(
-                EtcdError.QuorumNotKept, names, why, "Make a majority of the hosts reachable.")
+                EtcdError.QuorumAtRisk, names, why, "Make a majority of the hosts reachable.")
             { Subject = topology };
         }
     }
 
     /// <summary>
-    /// Does something that disturbs each of some members, one after the other: those that do not serve, then followers, then the leader.
-    /// After one that fails no other is touched. Where the quorum is lost already they are done together: nothing can be taken away any
-    /// more, and what is done may bring it back. Those that serve again before it is their turn wait for it after all.
+    /// Disrupts members one at a time: first unhealthy members, then followers, then the leader. The first failure skips the remaining
+    /// members. If the quorum is already lost, all members are changed in parallel, because the change cannot reduce availability and may
+    /// restore the quorum. Members that become healthy again in the meantime are deferred and changed one at a time.
     /// </summary>
-    /// <param name="disrupt">Disturbs one; a <see cref="QuorumGuardHook"/> leads it through <see cref="BeginDisruptionAsync"/>.</param>
-    /// <param name="skipped">Told of a member that was not touched, and which one failed before it.</param>
-    /// <param name="areCutOff">True: it is known why members let nobody in, and that they will not: who cannot be asked does not
-    /// serve.</param>
-    /// <param name="step">What is done to each.</param>
-    /// <exception cref="EtcdLockException">Another run works on one of the hosts; nothing was touched.</exception>
+    /// <param name="disrupt">Disrupts one member. A <see cref="QuorumGuardHook"/> passes its changes to
+    /// <see cref="BeginDisruptionAsync"/>.</param>
+    /// <param name="skipped">Called with each skipped member and the member whose failure caused the skip.</param>
+    /// <param name="areCutOff">Whether the members are known to reject all connections. A member that cannot be queried then counts as
+    /// unhealthy.</param>
+    /// <param name="step">The kind of disruption.</param>
+    /// <exception cref="EtcdLockException">Another run has locked one of the hosts; nothing was changed.</exception>
     public async Task RollAsync(
         IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt, Action<EtcdMember, Exception> failed,
         Action<EtcdMember, EtcdMember> skipped, CancellationToken cancellationToken, bool areCutOff = false,
@@ -100,8 +103,8 @@ internal sealed class QuorumGuard(
         if (IsLost(view) || (areCutOff && view.Quorum.Serving == 0))
         {
             _lost = view;
-            log.Warning("The cluster has lost its quorum: the members are worked on together, without waiting for a health that this may "
-                + "bring back.");
+            log.Warning("The cluster has lost its quorum. The members are changed in parallel, without waiting for the cluster to be "
+                + "healthy, because this change may restore the quorum.");
             var deferred = new ConcurrentQueue<EtcdMember>();
             await Task.WhenAll(members.Select(m => HostWork.TryAsync(m, FailedOrDeferred, disrupt, cancellationToken)));
             _lost = null;
@@ -125,8 +128,8 @@ internal sealed class QuorumGuard(
         {
             EtcdMember next = left.MinBy(m => view.Find(m) switch
             {
-                // It takes nothing away, and may serve afterwards.
-                not { Service: EtcdMemberService.Serving } => 0,
+                // An unhealthy member goes first: disrupting it costs no availability, and may fix it.
+                not { ServingState: EtcdServingState.Serving } => 0,
                 { IsLeader: true } => 2,
                 _ => 1,
             })!;
@@ -140,7 +143,7 @@ internal sealed class QuorumGuard(
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
         }
 
-        // Asked before anything of the member is touched, and again before each change that ends its etcd.
+        // The quorum is checked before the member is changed at all, and again before each change that stops its etcd.
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
             await WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
@@ -148,20 +151,22 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>Waits until members may end, all of them together, and does not come back for them.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: they may not; nothing was touched.</exception>
+    /// <summary>Waits until it is safe to stop all the given members at once. The guard does not wait for them to start again.</summary>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: stopping the members is not safe; nothing was changed.</exception>
     public async Task WaitUntilSafeToStopAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         await LockAsync(members, cancellationToken);
         await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Stop, members), cancellationToken);
     }
 
-    /// <summary>Defragments a member's database, during which it answers nobody, and waits until it serves again, whatever came of
-    /// it.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: another member is not well; nothing was touched.
-    /// <c>EtcdNotDefragmented</c>.</exception>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
-    /// <returns>How long it took.</returns>
+    /// <summary>
+    /// Defragments a member's database, and waits until the member is healthy again, even if defragmentation failed. The member serves no
+    /// requests during defragmentation.
+    /// </summary>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: another member is unhealthy; nothing was changed.
+    /// <c>DefragmentationFailed</c>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
+    /// <returns>The duration of the defragmentation.</returns>
     public async Task<TimeSpan> DefragmentAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         var step = new Disruption(EtcdQuorumStep.Defragment, member) { NeedsKubelet = false };
@@ -183,16 +188,18 @@ internal sealed class QuorumGuard(
 
         Task AwaitAsync()
         {
-            _observer.Forget();
-            return AwaitServiceAsync(view, member, start, cancellationToken);
+            _observer.Reset();
+            return WaitUntilHealthyAsync(view, member, start, cancellationToken);
         }
     }
 
-    /// <summary>Changes who the members are, and sees it done. After an answer that was lost, or a refusal that may pass, the list is
-    /// looked at before anything is sent again. The hosts' locks are held.</summary>
-    /// <param name="step">What it means for the quorum.</param>
-    /// <param name="refusal">Asked just before it is sent: why it must not be any more; null: it may.</param>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>: etcd refuses it.</exception>
+    /// <summary>
+    /// Applies a membership change and verifies it in the member list. After a lost response or a temporary refusal, the list is checked
+    /// before the change is sent again. The caller must hold the hosts' locks.
+    /// </summary>
+    /// <param name="step">The effect of the change on the quorum.</param>
+    /// <param name="refusal">Called just before the change is sent. Returns an error to abort the change, or null to continue.</param>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; <c>MembershipChangeFailed</c>: etcd refused the change.</exception>
     public async Task<ClusterView> ChangeMembersAsync(
         MemberChange change, Disruption step, CancellationToken cancellationToken,
         Func<ClusterView, EtcdClusterException?>? refusal = null)
@@ -201,7 +208,7 @@ internal sealed class QuorumGuard(
         while (true)
         {
             ClusterView view = await _observer.ObserveAsync([], cancellationToken);
-            if (view.Quorum.IsListKnown && change.IsDone(view.Quorum.Members))
+            if (view.Quorum.IsMemberListKnown && change.IsDone(view.Quorum.Members))
             {
                 return view;
             }
@@ -230,7 +237,7 @@ internal sealed class QuorumGuard(
     /// that is stopped finishes the requests it has accepted, while an etcd that is removed fails them with "raft: stopped", which clients
     /// do not retry. If the removal then fails, the member is started again.</summary>
     /// <param name="id">The member's ID, in hex.</param>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>, <c>EtcdMembersNotChanged</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
     public async Task<ClusterView> RemoveAsync(EtcdMember member, string id, CancellationToken cancellationToken)
     {
         (var change, var removal) = (new MemberRemoved(id), new Disruption(EtcdQuorumStep.Remove, member));
@@ -239,7 +246,7 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // The stopped member still counts for the quorum. So there is no second stability period, and the attempts end early.
+        // The stopped member still counts toward the quorum, so skip the second stability period and use a short timeout.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -255,62 +262,65 @@ internal sealed class QuorumGuard(
             }
             catch (EtcdHaException e)
             {
-                log.Warning($"{member} is not healthy again: {e.Message} Run Get-EtcdMember to see its state.");
+                log.Warning($"{member} did not become healthy again: {e.Message} Run Get-EtcdMember to see its state.");
             }
 
             throw;
         }
     }
 
-    /// <summary>Waits until a member may be disturbed. A leader has handed its leadership to another member then.</summary>
-    /// <exception cref="EtcdClusterException"><c>QuorumNotKept</c>: it may not; nothing was touched.</exception>
-    /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>: it would not be let in again; nothing was
-    /// touched.</exception>
-    /// <exception cref="EtcdHostException"><c>HostAuthorityInUse</c>, and those of <see cref="RestartRule"/> and
-    /// <see cref="NextStartRule"/>; nothing was touched.</exception>
-    public async Task<DisruptionPermit> BeginDisruptionAsync(DisruptionPermit asked, CancellationToken cancellationToken)
+    /// <summary>Waits until it is safe to disrupt a member. If the member is the leader, leadership is transferred first.</summary>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: the disruption is not safe; nothing was changed.</exception>
+    /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>: the peers would reject the restarted member; nothing was
+    /// changed.</exception>
+    /// <exception cref="EtcdHostException"><c>HostCaInUse</c>, and the errors of <see cref="RestartRule"/> and
+    /// <see cref="NextStartRule"/>; nothing was changed.</exception>
+    public async Task<DisruptionPermit> BeginDisruptionAsync(DisruptionPermit requested, CancellationToken cancellationToken)
     {
-        EtcdMember member = asked.Member;
-        if (asked.KeepsManifest && NextStartRule.Refusal(hosts.NameOf(member), topology, member, asked.Before) is { } danger)
+        EtcdMember member = requested.Member;
+        if (requested.KeepsManifest && NextStartRule.Refusal(hosts.NameOf(member), topology, member, requested.Before) is { } danger)
         {
             throw danger;
         }
 
-        if (_lost is not null && await ServesAgainAsync(member, cancellationToken))
+        if (_lost is not null && await IsNeededForQuorumAsync(member, cancellationToken))
         {
             throw new DisruptionDeferredException();
         }
 
-        if (asked.Change.Step.Effect == StepEffect.RestartsEtcd && _lost is null && !settings.MayLoseQuorum)
+        if (requested.Change.Step.Effect == StepEffect.RestartsEtcd && _lost is null && !settings.MayLoseQuorum)
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             await PeerCertificate.RequireValidAsync(session, topology, member, clock.GetUtcNow(), cancellationToken);
         }
 
-        bool needsKubelet = asked.Change.Step.Effect != StepEffect.RestartsKubelet;
+        bool needsKubelet = requested.Change.Step.Effect != StepEffect.RestartsKubelet;
         var restart = new Disruption(EtcdQuorumStep.Restart, member) { NeedsKubelet = needsKubelet };
         (ClusterView view, EtcdQuorumReason reason) =
-            _lost is { } lost ? (lost, EtcdQuorumReason.QuorumIsLost) : await WaitUntilSafeAsync(restart, cancellationToken);
+            _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Who serves clients of this CA runs with it: then its file is what is wrong, and is put right.
-        if (asked.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
-            && !await ServesAsync(member, view, cancellationToken))
+        // A member that accepts this CA's clients already runs with this CA. Only its CA file is wrong, so replacing the file is safe.
+        if (requested.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
+            && !await IsHealthyAsync(member, view, cancellationToken))
         {
-            throw new EtcdHostException(EtcdError.HostAuthorityInUse, hosts.NameOf(member), asked.Change.Path) { Subject = member };
+            throw new EtcdHostException(EtcdError.HostCaInUse, hosts.NameOf(member), requested.Change.Path) { Subject = member };
         }
 
-        string? manifest = asked.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
+        string? manifest = requested.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
             ? Encoding.UTF8.GetString(file.Content.Span) : null;
         EtcdHostException? refusal = manifest is null ? null
-            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, asked.Before, view)
-                ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, asked.Before);
-        return refusal is null ? asked with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
+            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, requested.Before, view)
+                ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, requested.Before);
+        return refusal is null ? requested with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
     }
 
-    /// <summary>Looks, on the way to etcd 3.6, whether that will start with the member's data. For that the member is stopped, and started
-    /// with its new manifest.</summary>
-    /// <param name="permit">The change of its manifest, which was allowed.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: it will not; the member serves with its old manifest.</exception>
+    /// <summary>
+    /// Checks, during an upgrade to etcd 3.6, whether 3.6 can start with the member's data. The check stops the member and then starts it
+    /// with its new manifest.
+    /// </summary>
+    /// <param name="permit">The permit for the manifest change.</param>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the member has v2 data, and runs with its old manifest
+    /// again.</exception>
     public async Task CheckV2StoreAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
         if (!settings.ChecksV2Store || permit is not { RestartsEtcd: true, Before.Manifest: { } old, Change.Step: FileStep step })
@@ -320,7 +330,7 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // The newest etcd 3.5 of the two has the etcdutl that looks.
+        // Use etcdutl from the new image if that is etcd 3.5, and otherwise from the old image.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -343,15 +353,15 @@ internal sealed class QuorumGuard(
             string? tool = await MemberRestart.FindV2StoreToolAsync(session, topology, image, cancellationToken);
             if (_lost is null)
             {
-                // That may have taken a minute or more.
+                // Check the quorum again, because finding etcdutl may have taken a minute or more.
                 await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Restart, member), cancellationToken);
             }
 
-            string? untold = tool is null ? $"nothing on its host runs an etcdutl of {image} that can look"
+            string? unknown = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
                 : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
-            if (untold is not null)
+            if (unknown is not null)
             {
-                log.Warning($"{member}: whether etcd 3.6 will start with its data could not be told: {untold}. Where clients of etcd 2 "
+                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {unknown}. If etcd v2 clients "
                     + "ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
             }
         }
@@ -363,34 +373,34 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Waits until a member that was disturbed is back: where its manifest changed another process, and in any case every member that
-    /// served before. One that does not come back gets its old manifest again, where that takes nothing away.
+    /// Waits until a disrupted member has recovered: a new etcd process runs if the manifest changed, and every member that was healthy
+    /// before is healthy again. If the member does not recover, its old manifest is restored, provided that this is safe for the quorum.
     /// </summary>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>, <c>EtcdOldManifestBack</c>.</exception>
-    /// <exception cref="EtcdClusterException"><c>EtcdMemberListChanged</c>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>, <c>ManifestRolledBack</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
     public async Task WaitForRecoveryAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
-        log.Verbose($"{permit.Member}: waiting until etcd is back");
+        log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
-        // What was seen before the disturbance does not tell that the cluster is steady after it.
-        _observer.Forget();
+        // Observations from before the disruption must not count toward the stability period after it.
+        _observer.Reset();
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // Without a quorum there may be no wait in which the back-off would be noticed.
+            // Clear the back-off now: without a quorum, the waits below that would notice it may be skipped.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
         try
         {
-            if (permit.RestartsEtcd && (permit.CanServe || permit.Before.Own.Count > 0))
+            if (permit.RestartsEtcd && (permit.CanBecomeHealthy || permit.Before.Own.Count > 0))
             {
                 await AwaitRestartAsync(permit.Member, permit.Before, permit.AllowedAt, cancellationToken);
             }
 
-            if (permit.CanServe)
+            if (permit.CanBecomeHealthy)
             {
-                ClusterView view = await AwaitServiceAsync(permit.View!, permit.Member, permit.AllowedAt, cancellationToken);
+                ClusterView view = await WaitUntilHealthyAsync(permit.View!, permit.Member, permit.AllowedAt, cancellationToken);
                 if (permit.RestartsEtcd)
                 {
                     await DataComparison.CheckStartedAsync(health, view, [permit.Member], log.Warning, cancellationToken);
@@ -398,25 +408,27 @@ internal sealed class QuorumGuard(
             }
         }
         catch (EtcdTimeoutException e) when (permit is
-        { Before.Manifest: { } old, Change: { HasOtherBytes: true, Step: FileStep { Effect: StepEffect.RestartsEtcd } manifest } }
-            && permit.View?.Find(permit.Member) is { } was && ClusterView.Works(was))
+        { Before.Manifest: { } old, Change: { ChangesContent: true, Step: FileStep { Effect: StepEffect.RestartsEtcd } manifest } }
+            && permit.View?.Find(permit.Member) is { } was && ClusterView.IsHealthy(was))
         {
-            if (await MayPutBackAsync(permit, old, cancellationToken)
-                && await PutBackAsync(permit, manifest with { Content = Encoding.UTF8.GetBytes(old) }, cancellationToken))
+            if (await CanRollBackAsync(permit, old, cancellationToken)
+                && await RollBackAsync(permit, manifest with { Content = Encoding.UTF8.GetBytes(old) }, cancellationToken))
             {
-                throw new EtcdTimeoutException(e, EtcdError.EtcdOldManifestBack, e.Message) { Subject = permit.Member };
+                throw new EtcdTimeoutException(e, EtcdError.ManifestRolledBack, e.Message) { Subject = permit.Member };
             }
 
             throw;
         }
     }
 
-    /// <summary>Waits until the etcd of a member that was restarted runs. Without a quorum a member cannot be healthy, so its process must
-    /// then stay up for the stability period: an etcd in a crash loop also runs for a moment.</summary>
-    /// <exception cref="EtcdTimeoutException"><c>EtcdNotBack</c>.</exception>
+    /// <summary>
+    /// Waits until a restarted member's etcd process is running. Without a quorum a member cannot be healthy, so its process must then stay
+    /// up for the stability period: an etcd in a crash loop also runs for a moment.
+    /// </summary>
+    /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     public async Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
-        TimeSpan steady = permit.CanServe ? TimeSpan.Zero : settings.StabilityPeriod;
+        TimeSpan steady = permit.CanBecomeHealthy ? TimeSpan.Zero : settings.StabilityPeriod;
         (EtcdProcess? Process, long Since) seen = (null, 0);
         Poll poll = StartPoll(settings.HealthTimeout + steady);
         while (true)
@@ -431,7 +443,7 @@ internal sealed class QuorumGuard(
             if (poll.IsExpired)
             {
                 string said = await _reasons.LogAsync(topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
-                throw NotBack(permit.Member, settings.HealthTimeout, said.Length > 0 ? said : "it does not keep running");
+                throw RestartTimedOut(permit.Member, settings.HealthTimeout, said.Length > 0 ? said : "the etcd process does not stay running");
             }
 
             await BackOff.PollAsync(permit.Member, cancellationToken);
@@ -451,7 +463,7 @@ internal sealed class QuorumGuard(
             EtcdQuorumDecision decision = QuorumRule.Decide(disruption, view, hasMoved ? TimeSpan.Zero : settings.StabilityPeriod);
             if (decision.IsAllowed)
             {
-                if (decision.Reason != EtcdQuorumReason.OthersServe
+                if (decision.Reason != EtcdQuorumReason.EnoughHealthyMembers
                     || disruption.In(view).FirstOrDefault(m => m.IsLeader) is not { } leader)
                 {
                     return (view, decision.Reason);
@@ -460,27 +472,27 @@ internal sealed class QuorumGuard(
                 if (poll.IsExpired)
                 {
                     throw new EtcdClusterException(
-                        EtcdError.EtcdLeaderNotMoved, leader.Name, "it leads again each time")
+                        EtcdError.LeaderTransferFailed, leader.Name, "the member became leader again after every transfer")
                     { Subject = leader };
                 }
 
                 _observer.LeaderWasMoved(await LeaderMove.RunAsync(health, view, disruption.Members, null, log.Verbose, cancellationToken));
                 hasMoved = true;
             }
-            else if (decision.Verdict == EtcdQuorumVerdict.No || poll.IsExpired)
+            else if (decision.Verdict == EtcdQuorumVerdict.Deny || poll.IsExpired)
             {
                 if (!settings.MayLoseQuorum)
                 {
-                    throw NotKept(disruption, decision);
+                    throw QuorumAtRisk(disruption, decision);
                 }
 
-                log.Warning($"{disruption.Names}: {decision.Text}. It goes on all the same, as -AllowQuorumLoss says.");
+                log.Warning($"{disruption.Names}: {decision.Text}. Continuing because -AllowQuorumLoss was specified.");
                 return (view, decision.Reason);
             }
-            else if (!isReported && poll.Elapsed >= SilentTime)
+            else if (!isReported && poll.Elapsed >= WarnAfter)
             {
                 isReported = true;
-                log.Warning($"{disruption.Names}: waiting up to {settings.HealthTimeout.TotalSeconds:0} s, as {decision.Text}.");
+                log.Warning($"{disruption.Names}: waiting up to {settings.HealthTimeout.TotalSeconds:0} s, because {decision.Text}.");
             }
 
             await poll.PauseAsync(PauseAfter(view, poll), cancellationToken);
@@ -498,16 +510,16 @@ internal sealed class QuorumGuard(
         foreach (Disruption planned in disruptions)
         {
             Disruption disruption = await DataComparison.WithDivergentMembersAsync(planned, health, view, cancellationToken);
-            if (QuorumRule.Decide(disruption, view, TimeSpan.Zero) is { Verdict: EtcdQuorumVerdict.No } decision)
+            if (QuorumRule.Decide(disruption, view, TimeSpan.Zero) is { Verdict: EtcdQuorumVerdict.Deny } decision)
             {
-                throw NotKept(disruption, decision);
+                throw QuorumAtRisk(disruption, decision);
             }
         }
     }
 
     private async Task<bool> StopBeforeRemovalAsync(EtcdMember member, string id, Disruption removal, CancellationToken cancellationToken)
     {
-        if ((await _observer.ObserveAsync([], cancellationToken)).Find(member) is not { Service: EtcdMemberService.Serving } found
+        if ((await _observer.ObserveAsync([], cancellationToken)).Find(member) is not { ServingState: EtcdServingState.Serving } found
             || found.Id != id)
         {
             return false;
@@ -526,12 +538,12 @@ internal sealed class QuorumGuard(
                 return true;
             }
         }
-        catch (EtcdHaException e) when (e.Id is EtcdError.PeerCertificateExpired or EtcdError.EtcdStillRuns)
+        catch (EtcdHaException e) when (e.Id is EtcdError.PeerCertificateExpired or EtcdError.EtcdStopTimeout)
         {
             reason = " " + e.Message;
         }
 
-        log.Warning($"{member} is removed while it runs, so requests that it is processing may fail.{reason}");
+        log.Warning($"{member} is being removed while it is running, so requests that it is processing may fail.{reason}");
         return false;
     }
 
@@ -542,17 +554,17 @@ internal sealed class QuorumGuard(
 
     // Wake up as soon as the stability period ends.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
-        => settings.StabilityPeriod - view.SteadyFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
+        => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
-    // A loss of the quorum counts only when it lasts: an election takes a second or two. IsLost bounds this wait.
+    // A quorum loss counts only if it persists, because an election takes a second or two. IsLost bounds this wait.
     private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => StartPoll(TimeSpan.MaxValue).UntilAsync(
             () => _observer.ObserveAsync(members, cancellationToken),
             view => view.Quorum.HasQuorum != false || IsLost(view),
             cancellationToken);
 
-    // One observation may miss a busy member.
-    private async Task<bool> ServesAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
+    // Observe repeatedly, because a busy member may miss a single health check.
+    private async Task<bool> IsHealthyAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
     {
         Poll poll = StartPoll(settings.StabilityPeriod);
         while (!Works() && await poll.NextAsync(cancellationToken))
@@ -562,15 +574,15 @@ internal sealed class QuorumGuard(
 
         return Works();
 
-        bool Works() => view.Find(member) is { } found && ClusterView.Works(found);
+        bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
-    // Members are worked on together while the quorum is lost; when that is over, one that may serve is needed. All ask this at the same
-    // time, each with a look of its own.
-    private async Task<bool> ServesAgainAsync(EtcdMember member, CancellationToken cancellationToken)
+    // Members are changed in parallel while the quorum is lost. Once the quorum returns, any member that may be healthy is needed for it.
+    // All members call this concurrently, so each call uses its own observer.
+    private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
-        return now.Quorum.HasQuorum == true && now.Find(member) is not { Service: EtcdMemberService.NotServing };
+        return now.Quorum.HasQuorum == true && now.Find(member) is not { ServingState: EtcdServingState.NotServing };
     }
 
     private bool IsLost(ClusterView view) => view.IsQuorumLost(settings.StabilityPeriod) || view.IsNothingRunning;
@@ -583,8 +595,9 @@ internal sealed class QuorumGuard(
             if (poll.IsExpired)
             {
                 string said = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
-                string why = now.Own.Count > 0 ? "the kubelet did not restart it" : said.Length > 0 ? said : "the kubelet did not start it";
-                throw NotBack(member, settings.RestartTimeout, why);
+                string why = now.Own.Count > 0 ? "the kubelet did not restart etcd"
+                    : said.Length > 0 ? said : "the kubelet did not start etcd";
+                throw RestartTimedOut(member, settings.RestartTimeout, why);
             }
 
             await BackOff.PollAsync(member, cancellationToken);
@@ -592,20 +605,20 @@ internal sealed class QuorumGuard(
         }
     }
 
-    private static EtcdClusterException NotKept(Disruption disruption, EtcdQuorumDecision decision)
-        => new(EtcdError.QuorumNotKept, disruption.Names, decision.Text, decision.Remedy) { Subject = decision };
+    private static EtcdClusterException QuorumAtRisk(Disruption disruption, EtcdQuorumDecision decision)
+        => new(EtcdError.QuorumAtRisk, disruption.Names, decision.Text, decision.Remedy) { Subject = decision };
 
-    private static EtcdTimeoutException NotBack(EtcdMember member, TimeSpan limit, string why)
-        => new(EtcdError.EtcdNotBack, member.Name, limit.TotalSeconds, why) { Subject = member };
+    private static EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
+        => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why) { Subject = member };
 
-    // What was done is tried for as long as a cluster must be steady: a manifest that does not do may show it only once etcd is written to,
-    // and a kubelet ends what it does not find in its folder some seconds after its start.
-    private async Task<ClusterView> AwaitServiceAsync(
+    // The cluster must stay healthy for the whole stability period. A bad manifest may fail only at the first write, and a restarted
+    // kubelet stops pods that have no manifest a few seconds after its start.
+    private async Task<ClusterView> WaitUntilHealthyAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
         TimeSpan steady = isOldManifest ? TimeSpan.Zero : settings.StabilityPeriod;
         HashSet<string> served =
-            [.. before.Quorum.Members.Where(m => m.Service == EtcdMemberService.Serving).Select(m => m.Name)];
+            [.. before.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Name)];
         Poll poll = StartPoll(settings.HealthTimeout + steady);
         while (true)
         {
@@ -613,17 +626,17 @@ internal sealed class QuorumGuard(
             RequireSameMembers(before.Quorum, now.Quorum, member);
             EtcdQuorumMember[] missing =
             [
-                .. now.Quorum.Members.Where(m => !ClusterView.Works(m)
+                .. now.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)
                     && (m.Member?.Name == member.Name || served.Contains(m.Name))),
             ];
             string raised = isOldManifest ? "" : string.Join(", ", now.Alarms.Except(before.Alarms));
             if (raised.Length > 0)
             {
-                string why = $"it raised the alarm {raised}, which stays until it is disarmed (Clear-EtcdAlarm)";
-                throw NotBack(member, poll.Elapsed, why);
+                string why = $"etcd raised the alarm {raised}, which stays active until you run Clear-EtcdAlarm";
+                throw RestartTimedOut(member, poll.Elapsed, why);
             }
 
-            if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.SteadyFor >= steady)
+            if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.StableFor >= steady)
             {
                 return now;
             }
@@ -631,9 +644,9 @@ internal sealed class QuorumGuard(
             if (poll.IsExpired)
             {
                 IEnumerable<EtcdEndpointHealth> rows = missing.Select(m => m.Health).OfType<EtcdEndpointHealth>();
-                string why = missing.Length == 0 ? "who leads changes all the time"
+                string why = missing.Length == 0 ? "the leader keeps changing"
                     : await _reasons.OfAsync(topology, rows, cancellationToken, clock.GetElapsedTime(changedAt));
-                throw NotBack(member, settings.HealthTimeout, why);
+                throw RestartTimedOut(member, settings.HealthTimeout, why);
             }
 
             if (missing.Any(m => m.Member?.Name == member.Name))
@@ -645,20 +658,20 @@ internal sealed class QuorumGuard(
         }
     }
 
-    // A member that left the list is not among those that fail to serve, so the health alone would not show the loss.
+    // A member that has left the member list is not reported as unhealthy, so the health check alone would miss the loss.
     private static void RequireSameMembers(EtcdQuorum before, EtcdQuorum now, EtcdMember member)
     {
-        if (before.IsListKnown && now.IsListKnown && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
+        if (before.IsMemberListKnown && now.IsMemberListKnown && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
         {
-            throw new EtcdClusterException(EtcdError.EtcdMemberListChanged, member.Name, List(before), List(now)) { Subject = now };
+            throw new EtcdClusterException(EtcdError.MemberListChanged, member.Name, List(before), List(now)) { Subject = now };
         }
 
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
     }
 
-    // Another member may be what is not well: then the one that was changed may hold the quorum. And an etcd does not start in a cluster
-    // that works as a newer minor.
-    private async Task<bool> MayPutBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
+    // A rollback is unsafe if another member is the unhealthy one, because the quorum may then depend on the changed member. It is also
+    // impossible if the cluster version is a newer minor version than the old manifest's.
+    private async Task<bool> CanRollBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = permit.Member;
         if (permit.Before.ForcesNewCluster)
@@ -668,23 +681,23 @@ internal sealed class QuorumGuard(
 
         var restart = new Disruption(EtcdQuorumStep.Restart, member);
 
-        // The leader may be changing at this moment.
+        // Retry for a while, because a leader election may be in progress.
         Poll poll = StartPoll(settings.StabilityPeriod);
         do
         {
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
             {
-                // The kubelet has not restarted it yet: the old manifest ends nothing.
+                // The kubelet has not restarted etcd yet, so restoring the old manifest disrupts nothing.
                 return true;
             }
 
-            if (now.Find(member) is { } own && ClusterView.Works(own) && now.Quorum.Members.Any(m => m != own && !ClusterView.Works(m)))
+            if (now.Find(member) is { } own && ClusterView.IsHealthy(own) && now.Quorum.Members.Any(m => m != own && !ClusterView.IsHealthy(m)))
             {
                 return false;
             }
 
-            bool mayServe = now.Quorum.HasQuorum == true && now.Find(member) is not { Service: EtcdMemberService.NotServing };
+            bool mayServe = now.Quorum.HasQuorum == true && now.Find(member) is not { ServingState: EtcdServingState.NotServing };
             if (!mayServe || settings.MayLoseQuorum || QuorumRule.Decide(restart, now, TimeSpan.Zero).IsAllowed)
             {
                 string? version = now.Endpoint is { } endpoint
@@ -696,9 +709,9 @@ internal sealed class QuorumGuard(
         return false;
     }
 
-    private async Task<bool> PutBackAsync(DisruptionPermit permit, FileStep manifest, CancellationToken cancellationToken)
+    private async Task<bool> RollBackAsync(DisruptionPermit permit, FileStep manifest, CancellationToken cancellationToken)
     {
-        log.Warning($"{permit.Member}: etcd did not come back; its old manifest is put in its place again.");
+        log.Warning($"{permit.Member}: etcd did not become healthy. Rolling back to the old manifest.");
         HostEtcd failed = await ObserveHostAsync(permit.Member, cancellationToken);
         HostSession session = await hosts.OpenAsync(permit.Member, cancellationToken);
         HostState state = await session.ObserveAsync([manifest], cancellationToken);
@@ -708,7 +721,7 @@ internal sealed class QuorumGuard(
         try
         {
             await AwaitRestartAsync(permit.Member, failed, changedAt, cancellationToken);
-            await AwaitServiceAsync(permit.View!, permit.Member, changedAt, cancellationToken, isOldManifest: true);
+            await WaitUntilHealthyAsync(permit.View!, permit.Member, changedAt, cancellationToken, isOldManifest: true);
             return true;
         }
         catch (EtcdTimeoutException)

@@ -13,37 +13,41 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Takes a backup of a running cluster: its data, proven, and what it can be built from again. Changes nothing on the
-/// hosts.</summary>
-/// <param name="sources">The members whose data may be taken.</param>
+/// <summary>
+/// Takes a backup of a running cluster: a verified snapshot, and the files needed to rebuild the cluster. Changes nothing on the hosts.
+/// </summary>
+/// <param name="sources">The members from which the snapshot may be taken.</param>
 internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMember> sources)
 {
     private const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
 
-    /// <summary>Takes it, whole or not at all.</summary>
-    /// <param name="path">Absolute: the snapshot's file, which ends in <c>.db</c>, or a folder, where it gets a name.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>: of the last member that was
-    /// asked.</exception>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <summary>Takes a backup. A failure leaves no partial backup behind.</summary>
+    /// <param name="path">An absolute path: either the snapshot file, ending in <c>.db</c>, or a folder in which a name is
+    /// generated.</param>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>: the error of the last member that was
+    /// tried.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task<EtcdBackup> TakeAsync(string path, CancellationToken cancellationToken)
     {
         if (IsFile(path))
         {
-            RequireFree(new BackupFiles(path));
+            RequireNotExists(new BackupFiles(path));
         }
 
         ClusterView view = await context.ObserveAsync([], cancellationToken);
-        EtcdQuorumMember[] order = Order(view);
+        EtcdQuorumMember[] order = OrderSources(view);
         return await WriteAsync(path, part => SaveAsync(view, order, part, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Brings the newest backups that hosts took by themselves, each as if it had been taken here; also where no etcd answers any
-    /// more. Those that are there already stay as they are; one that fails is told, and the others come.</summary>
-    /// <param name="folder">Absolute.</param>
-    /// <param name="count">How many that are whole.</param>
-    /// <param name="brought">Given each, the newest first.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdScheduledBackupMissing</c>: no host has any.</exception>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <summary>
+    /// Downloads the newest scheduled backups from the hosts and stores them like backups taken from the workstation. Works even if etcd is
+    /// down. Backups that were downloaded earlier are left unchanged. A failed download is reported and does not stop the others.
+    /// </summary>
+    /// <param name="folder">The absolute path of the destination folder.</param>
+    /// <param name="count">The number of intact backups to download.</param>
+    /// <param name="brought">Receives each backup, newest first.</param>
+    /// <exception cref="EtcdClusterException"><c>ScheduledBackupNotFound</c>: no host has a scheduled backup.</exception>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> brought, CancellationToken cancellationToken)
     {
         var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
@@ -53,8 +57,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
         }, cancellationToken);
 
-        // A time may come from a clock that was wrong, or from a member that the others had left behind: a cluster's latest data has the
-        // highest revision. Hosts may share a folder.
+        // Sort by revision, not by time: a host's clock may have been wrong, or a recent backup may come from a lagging member. Remove
+        // duplicate paths, because hosts may share a backup folder.
         string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
         [
@@ -65,10 +69,10 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         ];
         if (newest.Length == 0)
         {
-            throw new EtcdClusterException(EtcdError.EtcdScheduledBackupMissing, string.Join(", ", sources)) { Subject = context.Topology };
+            throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // After a restore by hand revisions begin anew: the last backup comes in any case.
+        // A manual restore resets the revision, so always download the most recent backup by time as well.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -88,12 +92,12 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Times are whole seconds. The host reads the revision for the file name before it takes the snapshot.
+            // Backup times have a resolution of one second. The host reads the revision for the file name before it takes the snapshot.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
                 there.Remove(known);
-                context.Events.Verbose($"{backup.Path} of {member} is here already: {known.Path}");
+                context.Events.Verbose($"{backup.Path} on {member} was already downloaded: {known.Path}");
                 Report(known);
                 continue;
             }
@@ -101,8 +105,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             if (current is not null && backup.ClusterId != current)
             {
                 context.Events.Warning(
-                    $"{backup.Path} of {member} has the data of another cluster, {backup.ClusterId}. What lies beside it here "
-                    + $"is of the one that its host has now, {current}.");
+                    $"{backup.Path} on {member} contains the data of another cluster, {backup.ClusterId}. The topology and manifests "
+                    + $"saved with it describe the current cluster, {current}.");
             }
 
             view ??= await ObserveAsync(cancellationToken);
@@ -123,7 +127,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
-    // Without any client's certificate left nobody can be asked, and the backups are there all the same.
+    // Without a usable client certificate etcd cannot be queried, but the backups can still be downloaded.
     private async Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
     {
         try
@@ -135,7 +139,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             context.Events.Warning(e.Message);
             return new ClusterView
             {
-                Quorum = new EtcdQuorum { Topology = context.Topology, Members = [], IsListKnown = false },
+                Quorum = new EtcdQuorum { Topology = context.Topology, Members = [], IsMemberListKnown = false },
                 Hosts = new Dictionary<string, HostEtcd>(),
             };
         }
@@ -148,23 +152,24 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     {
         bool isFile = IsFile(path);
         string folder = isFile ? Path.GetDirectoryName(path)! : path;
-        string part = BackupFiles.NewPart(folder);
+        string part = BackupFiles.NewTemporaryFolder(folder);
+        bool isSaved = false;
         try
         {
             StagingFiles.CreatePrivateFolder(part);
             Task<HostFiles> looking = ObserveHostsAsync(cancellationToken);
             Task<EtcdBackup> saving = save(part);
-            await Task.WhenAll(looking, saving);
+            await Task.WhenAll(saving, looking);
             (EtcdBackup backup, HostFiles found) = (await saving, await looking);
+            isSaved = true;
             backup = backup with { Images = [.. found.Images.Values.OrderBy(i => i.Member, StringComparer.Ordinal)] };
-            BackupFiles files = isFile ? new(path) : BackupFiles.NewIn(folder, backup);
-            BackupFiles.Describe(part, backup, found.Ca, found.Manifests);
-            RequireFree(files);
-            Directory.Move(part, files.Folder);
-            part = files.Folder;
-            File.Move(Path.Combine(part, SnapshotName), files.SnapshotPath);
-            part = "";
-            return files.Read()!;
+            return Complete(part, isFile ? new(path) : BackupFiles.NewIn(folder, backup), backup, found).Read()!;
+        }
+        catch (EtcdStagingException e) when (e.Id == EtcdError.SnapshotRenameFailed)
+        {
+            isSaved = true;
+            BackupFiles.Keep(part);
+            throw;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -172,31 +177,50 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
         finally
         {
-            if (Directory.Exists(part))
+            if (!isSaved && Directory.Exists(part))
             {
-                Directory.Delete(part, recursive: true);
+                FileRetry.DeleteFolder(part, recursive: true);
             }
         }
     }
 
-    // The leader has what was committed last. Who serves was asked for a linearizable read just now, and is as good.
-    private EtcdQuorumMember[] Order(ClusterView view)
+    // Gives a downloaded backup its final name. After a failure the snapshot is kept, because the cluster may not survive to give another.
+    private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
+    {
+        string snapshot = Path.Combine(part, SnapshotName);
+        try
+        {
+            BackupFiles.WriteMetadata(part, backup, found.Ca, found.Manifests);
+            RequireNotExists(files);
+            FileRetry.MoveFolder(part, files.Folder);
+            snapshot = Path.Combine(files.Folder, SnapshotName);
+            FileRetry.Move(snapshot, files.SnapshotPath);
+            return files;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or EtcdStagingException)
+        {
+            throw SnapshotFile.NotRenamed(snapshot, files.SnapshotPath, e);
+        }
+    }
+
+    // Prefer the leader, which has the latest commits. Any healthy member is equally current: it just answered a linearizable read.
+    private EtcdQuorumMember[] OrderSources(ClusterView view)
     {
         EtcdQuorumMember[] able =
         [
             .. view.Quorum.Members.Where(m => m.Health?.MemberId is not null && sources.Any(s => s.Name == m.Member?.Name))
-                .OrderByDescending(m => m.Service == EtcdMemberService.Serving).ThenByDescending(m => m.IsLeader)
+                .OrderByDescending(m => m.ServingState == EtcdServingState.Serving).ThenByDescending(m => m.IsLeader)
                 .ThenByDescending(m => m.Health?.RaftAppliedIndex),
         ];
         if (able.Length == 0)
         {
-            string why = string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("it does not answer"));
-            throw new EtcdClusterException(EtcdError.EtcdSnapshotFailed, string.Join(", ", sources), why) { Subject = context.Topology };
+            string why = string.Join("; ", view.Quorum.Problems.DefaultIfEmpty("etcd does not answer"));
+            throw new EtcdClusterException(EtcdError.SnapshotFailed, string.Join(", ", sources), why) { Subject = context.Topology };
         }
 
         foreach (string alarm in view.Alarms)
         {
-            context.Events.Warning($"The alarm {alarm} is raised. It is in the backup too, and so in a cluster that is restored from it.");
+            context.Events.Warning($"The alarm {alarm} is active. The backup contains the alarm, and so will a cluster restored from it.");
         }
 
         return able;
@@ -210,9 +234,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         {
             EtcdMember member = order[i].Member!;
             DateTimeOffset time = context.Clock.GetUtcNow();
-            if (order[i].Service != EtcdMemberService.Serving)
+            if (order[i].ServingState != EtcdServingState.Serving)
             {
-                context.Events.Warning($"{member} has no quorum behind it: its data is old where the others went on without it.");
+                context.Events.Warning($"{member} has no quorum. If the other members continued without it, its data is out of date.");
             }
 
             try
@@ -222,15 +246,15 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot saved = await SnapshotDownload.SaveAsync(
                     context.Etcd, context.Topology, member, path, Report, cancellationToken);
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
-                bool isDifferent = snapshot.LiveProof == EtcdSnapshotProof.Different;
+                bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // Who does not serve may have old data, which is better than damaged data only. Of two that differ nobody can tell which is
-                // right: then it is the leader's.
+                // An unhealthy member may have stale data, so use it only if this snapshot is damaged. If only two members are healthy and
+                // their data differs, there is no majority, so keep the leader's snapshot.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
-                    && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].Service == EtcdMemberService.Serving)))
+                    && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))
                 {
-                    File.Delete(path);
+                    FileRetry.Delete(path);
                     continue;
                 }
 
@@ -238,7 +262,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             }
             catch (Exception e) when (e is EtcdClusterException or EtcdSshException && i + 1 < order.Length)
             {
-                context.Events.Warning($"{e.Message} {order[i + 1].Member} is asked.");
+                context.Events.Warning($"{e.Message} Trying {order[i + 1].Member} instead.");
             }
         }
     }
@@ -254,17 +278,17 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         context.Events.Progress(member, "Checking the snapshot");
         EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
-            : throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, member, "it does not have the checksum that it has there");
+            : throw new EtcdClusterException(EtcdError.SnapshotCorrupt, member, "its checksum does not match the file on the host");
     }
 
     private async Task<EtcdSnapshot> CheckAsync(
         ClusterView view, EtcdMember member, EtcdSnapshot read, CancellationToken cancellationToken)
     {
         EtcdSnapshot snapshot = await SnapshotVerifier.CompareAsync(context.Etcd, view, read, context.Events.Warning, cancellationToken);
-        if (snapshot.LiveProof == EtcdSnapshotProof.Different)
+        if (snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch)
         {
             context.Events.Warning(
-                $"Members do not have the data of {member}, or not the same: a backup of it does not count as verified.");
+                $"The data of {member} differs from that of other members, so its backup is not marked as verified.");
         }
 
         if (snapshot.Findings is [{ } damage, ..])
@@ -286,21 +310,21 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         Topology = context.Topology,
     };
 
-    // A host that is down must not keep the data from being saved.
+    // A host that is down only causes a warning, because it must not prevent the backup.
     private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
-        string authorityPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
+        string caPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
         var found = new HostFiles();
-        RunEvents told = context.Events with
+        RunEvents reported = context.Events with
         {
             HostFailed = (member, error) => context.Events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
         };
-        await context.With(told).ForEachHostAsync(context.Topology.Members, async (member, token) =>
+        await context.With(reported).ForEachHostAsync(context.Topology.Members, async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenAsync(member, token);
-            HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, authorityPath]);
+            HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, caPath]);
             HostAnswer answer = await session.QueryAsync([texts, KubeletFacts.Query], token);
-            if (answer.Of(texts).TryGetValue(authorityPath, out string? ca))
+            if (answer.Of(texts).TryGetValue(caPath, out string? ca))
             {
                 found.Ca = ca;
             }
@@ -318,16 +342,16 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         return found;
     }
 
-    private static void RequireFree(BackupFiles files)
+    private static void RequireNotExists(BackupFiles files)
     {
         if (files.Exist)
         {
-            throw Unwritable(files.SnapshotPath, new IOException("there is a backup already"));
+            throw Unwritable(files.SnapshotPath, new IOException("a backup with this name already exists"));
         }
     }
 
     private static EtcdStagingException Unwritable(string path, Exception e)
-        => new(e, EtcdError.EtcdSnapshotUnwritable, path, e.Message) { Subject = path };
+        => new(e, EtcdError.SnapshotUnwritable, path, e.Message) { Subject = path };
 
     private sealed class HostFiles
     {

@@ -13,8 +13,8 @@ internal static class SafetySnapshot
         Apply = apply,
     };
 
-    /// <param name="without">A member whose data must not be taken; null if any member will do.</param>
-    /// <exception cref="EtcdClusterException"><c>EtcdSnapshotFailed</c>, <c>EtcdSnapshotDamaged</c>.</exception>
+    /// <param name="without">A member that must not be the source of the snapshot, or null to allow any member.</param>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>.</exception>
     public static async Task SaveAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await context.Etcd.CheckAsync(context.Topology, cancellationToken);
@@ -25,19 +25,19 @@ internal static class SafetySnapshot
         EtcdSnapshot saved = await SnapshotDownload.SaveAsync(context.Etcd, context.Topology, source, path, null, cancellationToken);
         if (saved.Findings is [{ } damage, ..])
         {
-            File.Delete(path);
-            throw new EtcdClusterException(EtcdError.EtcdSnapshotDamaged, source, damage);
+            FileRetry.TryDelete(path);
+            throw new EtcdClusterException(EtcdError.SnapshotCorrupt, source, damage);
         }
 
-        context.Events.Verbose($"{source}'s data is saved as {path}.");
+        context.Events.Verbose($"Saved a snapshot of {source} as {path}.");
         foreach (string old in snapshots.Prune(path))
         {
             context.Events.Verbose($"{old}: {EtcdChange.Removed}");
         }
     }
 
-    /// <summary>As <see cref="SaveAsync"/>, with an error that recommends -SkipSnapshot.</summary>
-    /// <exception cref="EtcdClusterException"><c>EtcdNotSaved</c>.</exception>
+    /// <summary>Calls <see cref="SaveAsync"/>, and turns a failure into an error that recommends -SkipSnapshot.</summary>
+    /// <exception cref="EtcdClusterException"><c>SafetySnapshotFailed</c>.</exception>
     public static async Task SaveOrRefuseAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
     {
         try
@@ -46,7 +46,7 @@ internal static class SafetySnapshot
         }
         catch (EtcdHaException e)
         {
-            throw new EtcdClusterException(e, EtcdError.EtcdNotSaved, without ?? (object)context.Topology, e.Message);
+            throw new EtcdClusterException(e, EtcdError.SafetySnapshotFailed, without ?? (object)context.Topology, e.Message);
         }
     }
 }

@@ -12,14 +12,16 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>The observation, checks and actions of <see cref="CaRotationProcedure"/>. Each action does only what is not done yet, judging
-/// by the staging folder and by how the members treat clients of both CAs.</summary>
+/// <summary>
+/// The observation, checks and actions of <see cref="CaRotationProcedure"/>. Each action skips work that is already done. It detects this
+/// from the staging folder and from which CAs the members accept.
+/// </summary>
 internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
-    // The time that the cluster has to be healthy before a rotation starts.
+    // How long to wait for the cluster to be healthy before a rotation starts.
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(30);
 
-    // The time that a member has, once it is healthy again, to accept and reject the expected clients.
+    // How long to wait for a healthy member to accept and reject the expected client certificates.
     private static readonly TimeSpan VerificationTimeout = TimeSpan.FromSeconds(15);
 
     private readonly StagingFolder _folder = context.Staging;
@@ -29,35 +31,36 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     private readonly CertificateRenewal _renewal = new(context);
     private readonly ControlPlaneHosts _controlPlane = new(context);
 
-    public string MemberCaPath => _files.OfMember;
+    public string MemberCaPath => _files.MemberCaPath;
 
-    public string ApiServerCaPath => _files.OfApiServer;
+    public string ApiServerCaPath => _files.ApiServerCaPath;
 
     public string OldKeyPath => _oldKey.Path;
 
-    /// <exception cref="EtcdClusterException"><c>AuthorityPassRefused</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public async Task<RotationState> ObserveAsync(CancellationToken cancellationToken)
     {
-        if (_rotation.HasEnded)
+        if (_rotation.IsCleanupPending)
         {
-            return new() { HasEnded = true };
+            return new() { IsCleanupOnly = true };
         }
 
         // A pass that is out of order is refused before any connection to the control plane.
-        EtcdAuthorityPass? begun = _rotation.Begun;
+        EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Pass, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
         bool isLockedOut = await IsLockedOutAsync(cancellationToken);
         IReadOnlyList<string> unknown = isLockedOut ? [] : await UnknownClientsAsync(controlPlane, cancellationToken);
         if (isLockedOut)
         {
-            context.Events.Warning($"The certificate authority of {context.Topology} has ended, and the members let nobody in. They get a "
-                + "new one and restart together. Afterwards, clients that the topology does not list need the new CA and a restart.");
+            context.Events.Warning($"The CA of {context.Topology} has expired, and the members reject all clients. All members will get a "
+                + "new CA and restart together. Afterwards, clients that the topology does not list need the new CA and a restart.");
         }
         else if (unknown.Count > 0)
         {
-            context.Events.Warning($"Clients that are not known are connected to {context.Topology}: {string.Join(", ", unknown)}. "
-                + "They must trust the CA that stays before it signs, and have a certificate by it before the other one is dropped.");
+            context.Events.Warning($"Unknown clients are connected to {context.Topology}: {string.Join(", ", unknown)}. "
+                + "They must trust the target CA before it signs the members' certificates, and they need a client certificate from it "
+                + "before the outgoing CA is removed.");
         }
 
         return new()
@@ -65,7 +68,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             Begun = begun,
             HasStagedCa = _folder.Files.Exists(_folder.CaCertificatePath),
             HasOldKey = begun is null ? _folder.Files.Exists(_folder.CaKeyPath) : _rotation.HasOldKey,
-            WasOldDropped = _rotation.WasOldDropped,
+            WasOldCaRemoved = _rotation.WasOldDropped,
             IsOutgoingExpired = CertificateDocument.TryRead(_rotation.OutgoingPem, out _)?.NotAfter < context.Clock.GetUtcNow(),
             IsLockedOut = isLockedOut,
             UnknownClients = unknown,
@@ -73,18 +76,18 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         };
     }
 
-    /// <summary>Waits for an election or a busy member, and refuses a cluster with any other problem.</summary>
+    /// <summary>Waits up to 30 seconds for the cluster to be healthy, for example after an election. Throws if a problem remains.</summary>
     public async Task RequireHealthyAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await context.StartPoll(HealthyTimeout).UntilAsync(
             () => quorumGuard.ObserveAsync([], cancellationToken), now => now.Quorum.Problems.Count == 0, cancellationToken);
         if (view.Quorum.Problems is { Count: > 0 } problems)
         {
-            throw new EtcdClusterException(EtcdError.ClusterNotRight, context.Topology, string.Join("; ", problems));
+            throw new EtcdClusterException(EtcdError.CaRotationClusterUnhealthy, context.Topology, string.Join("; ", problems));
         }
     }
 
-    /// <summary>Refuses hosts that trust another CA, and members whose certificates could not be reissued later.</summary>
+    /// <summary>Throws if a host trusts an unknown CA, or if a member's certificates could not be reissued later.</summary>
     public async Task RequireReplaceableAsync(RotationState state, CancellationToken cancellationToken)
     {
         if (!state.IsLockedOut)
@@ -92,19 +95,19 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await ObserveCertificatesAsync(cancellationToken);
         }
 
-        await ForEachAsync(RequireOwnCaAsync, cancellationToken);
+        await ForEachAsync(RequireKnownCasAsync, cancellationToken);
         foreach (ControlPlaneHost host in state.ControlPlane)
         {
-            await RequireOwnCaAsync(host, cancellationToken);
+            await RequireKnownCasAsync(host, cancellationToken);
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>ClientsUnknown</c>: the next pass would cut these clients off.</exception>
+    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>: the next pass would lock these clients out.</exception>
     public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
-        : throw new EtcdClusterException(EtcdError.ClientsUnknown, context.Topology, string.Join(", ", unknownClients));
+        : throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
 
-    /// <exception cref="EtcdHaException"><c>CertificateAuthorityKeyMissing</c>, <c>ClientsUnknown</c>,
-    /// <c>AuthorityNotProven</c>.</exception>
+    /// <exception cref="EtcdHaException"><c>CaKeyMissing</c>, <c>UnknownClientsConnected</c>,
+    /// <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToSignAsync(RotationState state, CancellationToken cancellationToken)
     {
         if (state.IsBeforeSigning)
@@ -112,44 +115,44 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // During a rollback, every client still has what it needs, unless the old CA was dropped.
-        if (!request.IsRollback || state.WasOldDropped)
+        // During a rollback, every client still trusts the old CA, unless it was already removed.
+        if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
         }
 
         if (state.IsBeforeSigning)
         {
-            using RotationVerifier verification = Verifier(EtcdAuthorityPass.Trust);
+            using RotationVerifier verification = Verifier(EtcdCaRotationPhase.TrustBoth);
             await ForEachAsync((member, _, token) => verification.RequireAsync(member, TimeSpan.Zero, token), cancellationToken);
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>ClientsUnknown</c>, <c>AuthorityNotProven</c>.</exception>
-    public async Task RequireReadyToDropAsync(RotationState state, CancellationToken cancellationToken)
+    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
+    public async Task RequireReadyToRemoveCaAsync(RotationState state, CancellationToken cancellationToken)
     {
         await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
-        if (OldLeaves(await ObserveCertificatesAsync(cancellationToken)).FirstOrDefault() is { } old)
+        if (OutdatedCertificates(await ObserveCertificatesAsync(cancellationToken)).FirstOrDefault() is { } old)
         {
-            string why = $"{string.Join(", ", old)}: not signed by the CA that stays, or not served";
-            throw new EtcdClusterException(EtcdError.AuthorityNotProven, old.Key, why);
+            string why = $"{string.Join(", ", old)}: not signed by the target CA, or not served by etcd yet";
+            throw new EtcdClusterException(EtcdError.CaVerificationFailed, old.Key, why);
         }
     }
 
-    /// <summary>Takes the CA's certificate from the hosts. Replacing a CA does not need its key.</summary>
+    /// <summary>Copies the CA certificate from the hosts to the staging folder. Replacing a CA does not require its key.</summary>
     public async Task FetchCaAsync(CancellationToken cancellationToken)
     {
         var trusted = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await ForEachAsync(
-            async (member, session, token) => trusted[member.Name] = await RotationFiles.ReadAsync(session, _files.OfMember, token),
+            async (member, session, token) => trusted[member.Name] = await RotationFiles.ReadAsync(session, _files.MemberCaPath, token),
             cancellationToken);
         string cas = string.Concat(context.Topology.Members.SelectMany(m => Pem.Certificates(trusted[m.Name]))
             .Select(der => Pem.Write(Pem.Certificate, der)).Distinct());
         if (cas.Length > 0)
         {
             context.Events.Warning(
-                $"The staging folder {context.StagingPath} has no CA. The members' certificates go on working without it until they "
-                + "end; the CA's certificate was taken from the hosts, and its key is not needed for a new CA to take its place.");
+                $"The staging folder {context.StagingPath} has no CA, so the CA certificate was copied from the hosts. The rotation does "
+                + "not need the old CA's key. The members' certificates keep working until they expire.");
             _folder.Files.WriteText(_folder.CaCertificatePath, cas);
         }
     }
@@ -160,29 +163,31 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         cancellationToken);
 
     public Task EndRecordUnlessBegunAsync(CancellationToken cancellationToken)
-        => _rotation.Begun is null ? OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken)
+        => _rotation.CurrentPhase is null ? OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken)
             : Task.CompletedTask;
 
     public Task CreateCaAsync(CancellationToken cancellationToken) => _rotation.BeginAsync(
         context.Topology with { KeyAlgorithm = request.KeyAlgorithm ?? context.Topology.KeyAlgorithm }, context.Clock.GetUtcNow(),
         cancellationToken);
 
-    /// <summary>Makes the members trust the CAs of a pass. etcd reads them only at start, so a member is restarted unless an earlier run
-    /// has done that.</summary>
-    /// <param name="areCutOff">True if no member accepts a client, so that all restart together.</param>
-    public async Task TrustAsync(EtcdAuthorityPass pass, bool areCutOff, CancellationToken cancellationToken)
+    /// <summary>
+    /// Makes the members trust the CAs that a pass requires. etcd reads the CA file only at startup, so each member is restarted unless an
+    /// earlier run already restarted it.
+    /// </summary>
+    /// <param name="areCutOff">Whether the members reject all clients. If so, they all restart together.</param>
+    public async Task TrustAsync(EtcdCaRotationPhase pass, bool areCutOff, CancellationToken cancellationToken)
     {
-        await ForEachAsync(RequireOwnCaAsync, cancellationToken);
+        await ForEachAsync(RequireKnownCasAsync, cancellationToken);
         Enter(pass);
         using RotationVerifier verification = Verifier(pass);
-        var done = new ConcurrentBag<EtcdAuthorityUpdate>();
+        var done = new ConcurrentBag<EtcdCaRotationResult>();
         await ForEachAsync(
             async (member, session, token) =>
             {
                 (_, IReadOnlyList<StepChange> changes) = await _files.CompareAsync(member, session, token);
-                (IReadOnlyList<EtcdAuthorityProbe> seen, string? wrong) = await verification.TryAsync(member, token);
+                (IReadOnlyList<EtcdCaProbe> seen, string? wrong) = await verification.TryAsync(member, token);
                 bool hasRead = verification.CanProbeBothCas
-                    || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.OfMember), token);
+                    || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.MemberCaPath), token);
                 if (wrong is null && hasRead && changes.All(c => c.Change == EtcdChange.Unchanged))
                 {
                     done.Add(Row(pass, session, member, [.. changes.Select(c => c.ToResult())], seen));
@@ -197,31 +202,33 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
         async Task RestartAsync(EtcdMember member, CancellationToken token)
         {
-            context.Events.Progress(member, "Placing the CA and restarting etcd");
+            context.Events.Progress(member, "Writing the CA file and restarting etcd");
             HostSession session = await context.Hosts.OpenAsync(member, token);
             EtcdStepResult[] placed = await _files.PlaceAsync(member, session, token);
             EtcdMemberRestart restart = await MemberRestart.RunAsync(quorumGuard, session, context.Topology, member, token);
-            IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
+            IReadOnlyList<EtcdCaProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
             context.Events.Verbose($"{member}: trusts the expected CAs");
             context.Events.Detail(Row(pass, session, member, [.. placed, .. restart.Steps], seen));
         }
     }
 
-    /// <summary>Copies the CAs and the API servers' client certificate, and queries every member from each host.</summary>
+    /// <summary>
+    /// Copies the CAs and the API server client certificate to each control plane host, and queries every member from there.
+    /// </summary>
     public async Task CopyToControlPlaneAsync(RotationState state, CancellationToken cancellationToken)
     {
         foreach (ControlPlaneHost host in state.ControlPlane)
         {
-            await RequireOwnCaAsync(host, cancellationToken);
-            host.Client.RequireServed((await host.Client.RenewAsync(host.Member, cancellationToken, replaceAuthority: true)).Answers);
+            await RequireKnownCasAsync(host, cancellationToken);
+            host.Client.RequireServed((await host.Client.RenewAsync(host.Member, cancellationToken, replaceCa: true)).Answers);
         }
     }
 
     public Task KeepOldKeyAsync(CancellationToken cancellationToken)
         => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
 
-    /// <summary>Gives the hosts the CA files of a pass, without a restart.</summary>
-    public Task PlaceCaAsync(EtcdAuthorityPass pass, CancellationToken cancellationToken)
+    /// <summary>Writes the CA files of a pass to the members' hosts, without restarting etcd.</summary>
+    public Task PlaceCaAsync(EtcdCaRotationPhase pass, CancellationToken cancellationToken)
     {
         Enter(pass);
         return ForEachAsync(_files.PlaceAsync, cancellationToken);
@@ -231,13 +238,13 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public async Task ReissueAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
-        ILookup<string, string> old = OldLeaves(found);
+        ILookup<string, string> old = OutdatedCertificates(found);
         var renewed = new List<EtcdCertificateRenewal>();
         await _renewal.RenewAllAsync(
             [.. found.Where(m => old.Contains(m.Member.Name)).Select(m => m with { Names = [.. old[m.Member.Name]] })],
             renewed.Add, cancellationToken);
-        using RotationVerifier verification = Verifier(EtcdAuthorityPass.Leaves);
-        var done = new ConcurrentBag<EtcdAuthorityUpdate>();
+        using RotationVerifier verification = Verifier(EtcdCaRotationPhase.Reissue);
+        var done = new ConcurrentBag<EtcdCaRotationResult>();
         await ForEachAsync(
             async (member, session, token) =>
             {
@@ -248,8 +255,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                         Action = "Renew certificate", Target = r.Path, Change = r.Status, Reason = "signed by the old CA",
                     }),
                 ];
-                IReadOnlyList<EtcdAuthorityProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
-                done.Add(Row(EtcdAuthorityPass.Leaves, session, member, steps, seen));
+                IReadOnlyList<EtcdCaProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
+                done.Add(Row(EtcdCaRotationPhase.Reissue, session, member, steps, seen));
             },
             cancellationToken);
         Report(done);
@@ -258,7 +265,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     /// <summary>Replaces an expired CA and all its certificates. They can be verified only after the members have restarted.</summary>
     public async Task ReplaceAllAsync(CancellationToken cancellationToken)
     {
-        await PlaceCaAsync(EtcdAuthorityPass.Drop, cancellationToken);
+        await PlaceCaAsync(EtcdCaRotationPhase.RemoveOldCa, cancellationToken);
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
         await ForEachAsync((member, _, token) => _renewal.ReplaceAsync(found.First(m => m.Member == member), token), cancellationToken);
     }
@@ -271,13 +278,13 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         await ForEachAsync((_, session, token) => _oldKey.DeleteAsync(session, token), cancellationToken);
         await OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken);
 
-        // Last, because the same command starts a new rotation once these files are gone.
+        // Delete these files last: once they are gone, running the command again starts a new rotation.
         await DeleteStagedFiles();
     }
 
     public Task DeleteStagedFiles()
     {
-        _rotation.Forget();
+        _rotation.DeleteFiles();
         return Task.CompletedTask;
     }
 
@@ -312,7 +319,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return false;
         }
 
-        // By the hosts' clocks, because the workstation's clock may be the wrong one.
+        // Check expiry against the hosts' clocks, because the workstation's clock may be wrong.
         var expired = new ConcurrentBag<bool>();
         await ForEachAsync(async (_, session, token) => expired.Add(await _files.HasExpiredAsync(session, token)), cancellationToken);
         return expired.All(has => has);
@@ -332,24 +339,24 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // A member asks itself, and others on their peer port only.
+                    // Ignore the member's connections to itself. Other members connect only to the peer port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // One beside a member reaches it from the member's own address.
+                // An API server on a member's host connects from the member's own address, so it must be detected by its process.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
                 }
             },
             cancellationToken);
-        HashSet<IPAddress> known = [.. request.KnownClients, .. ClientConnections.OwnAddresses()];
+        HashSet<IPAddress> known = [.. request.KnownClients, .. ClientConnections.WorkstationAddresses()];
         foreach (ControlPlaneHost host in controlPlane)
         {
-            known.UnionWith(await host.Session.QueryAsync(ClientConnections.OwnQuery(context.Topology.ClientPort), cancellationToken));
+            known.UnionWith(await host.Session.QueryAsync(ClientConnections.OutgoingQuery(context.Topology.ClientPort), cancellationToken));
         }
 
         return
@@ -359,7 +366,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         ];
     }
 
-    // The module never takes a key off a host. It only says where the key is.
+    // The module never copies a key from a host. It only reports where the key is.
     private async Task RequireKeyAsync(CancellationToken cancellationToken)
     {
         if (request.IsRollback && !_rotation.HasOldKey)
@@ -369,7 +376,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 {
                     if (await _oldKey.IsKeptAsync(session, token))
                     {
-                        context.Events.Warning($"{session.HostName} has the old CA's key, which the rollback needs, as {_oldKey.Path}.");
+                        context.Events.Warning($"The rollback needs the old CA's key. {session.HostName} has a copy at {_oldKey.Path}.");
                     }
                 },
                 cancellationToken);
@@ -378,7 +385,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         _rotation.RequireKey(context.Topology);
     }
 
-    private void Enter(EtcdAuthorityPass pass)
+    private void Enter(EtcdCaRotationPhase pass)
     {
         _rotation.Enter(pass, context.Topology);
         context.Etcd.ReloadCredentials();
@@ -387,46 +394,46 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     private Task<IReadOnlyList<MemberRenewal>> ObserveCertificatesAsync(CancellationToken cancellationToken)
         => _renewal.ObserveAsync(context.Topology.Members, KubeadmCertificates.LeafNames, null, cancellationToken, mustSign: false);
 
-    private async Task RequireOwnCaAsync(ControlPlaneHost host, CancellationToken cancellationToken)
+    private async Task RequireKnownCasAsync(ControlPlaneHost host, CancellationToken cancellationToken)
     {
-        if (!await _files.AreOwnAsync(host.Session, _files.OfApiServer, cancellationToken))
+        if (!await _files.TrustsOnlyKnownCasAsync(host.Session, _files.ApiServerCaPath, cancellationToken))
         {
-            throw new EtcdHostException(EtcdError.ClientAuthorityDiffers, host.Name, _files.OfApiServer);
+            throw new EtcdHostException(EtcdError.ClientCaMismatch, host.Name, _files.ApiServerCaPath);
         }
     }
 
-    // By member; what a process serves counts, too.
-    private ILookup<string, string> OldLeaves(IReadOnlyList<MemberRenewal> found)
+    // Returns, by member name, the certificates that the target CA did not sign or that etcd does not serve yet.
+    private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;
         return found.SelectMany(m => m.Files, (m, file) => (m.Member.Name, File: file))
-            .Where(f => f.File.AuthoritySha256 != signer || f.File.Findings.Any(x => x.State == EtcdCertificateState.ServedDiffers))
+            .Where(f => f.File.CaSha256 != signer || f.File.Findings.Any(x => x.State == EtcdCertificateState.ServedMismatch))
             .ToLookup(f => f.Name, f => f.File.Name);
     }
 
-    private async Task RequireOwnCaAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
+    private async Task RequireKnownCasAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
-        if (!await _files.AreOwnAsync(session, _files.OfMember, cancellationToken))
+        if (!await _files.TrustsOnlyKnownCasAsync(session, _files.MemberCaPath, cancellationToken))
         {
-            throw new EtcdHostException(EtcdError.HostAuthorityDiffers, session.HostName, _files.OfMember) { Subject = member };
+            throw new EtcdHostException(EtcdError.HostCaMismatch, session.HostName, _files.MemberCaPath) { Subject = member };
         }
     }
 
-    private RotationVerifier Verifier(EtcdAuthorityPass pass) => new(context, pass, _rotation);
+    private RotationVerifier Verifier(EtcdCaRotationPhase pass) => new(context, pass, _rotation);
 
-    // In the topology's order.
-    private void Report(IReadOnlyCollection<EtcdAuthorityUpdate> done)
+    // Reports the results in the order of the topology's members.
+    private void Report(IReadOnlyCollection<EtcdCaRotationResult> done)
         => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(context.Events.Detail);
 
-    private EtcdAuthorityUpdate Row(
-        EtcdAuthorityPass pass, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
-        IReadOnlyList<EtcdAuthorityProbe> probes) => new()
+    private EtcdCaRotationResult Row(
+        EtcdCaRotationPhase pass, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
+        IReadOnlyList<EtcdCaProbe> probes) => new()
         {
             Topology = context.Topology,
             Member = member,
             StagingPath = context.StagingPath,
             HostName = session.HostName,
-            Pass = pass,
+            Phase = pass,
             Status = ChangeSummary.Of(steps),
             Steps = steps,
             Probes = probes,

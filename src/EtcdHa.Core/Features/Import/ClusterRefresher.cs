@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Import;
 /// <summary>Finds the current state of the cluster that a stale topology describes. It needs neither a quorum nor every host, and it
 /// changes nothing.</summary>
 /// <param name="given">The stale topology.</param>
-/// <param name="importer">Asks etcd for its members.</param>
+/// <param name="importer">Reads the member list from etcd.</param>
 internal sealed class ClusterRefresher(
     EtcdTopology given, string stagingPath, ClusterImporter importer, ISshConnector connector, SshTargetResolver targets,
     int throttleLimit, RunEvents events)
@@ -24,16 +24,17 @@ internal sealed class ClusterRefresher(
     private SurveyedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
 
     /// <exception cref="EtcdClusterException"><c>RefreshClusterNotFound</c>.</exception>
-    /// <exception cref="EtcdStagingException"><c>StagingFolderForeign</c>, <c>StagingFolderUsed</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>, <c>StagingFolderNotEmpty</c>.</exception>
     public async Task<ImportedCluster> ObserveAsync(CancellationToken cancellationToken)
     {
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         if (staged is null)
         {
-            ImportedStaging.RequireFree(stagingPath);
+            ImportedStaging.RequireEmptyOrImported(stagingPath);
         }
 
-        // The folder of another cluster that took over one of the addresses must not identify that cluster as this one.
+        // Ignore a staging folder that belongs to another cluster. That cluster may have taken over one of the addresses, and would be
+        // mistaken for this one.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
         string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
@@ -43,7 +44,7 @@ internal sealed class ClusterRefresher(
         await SurveyAsync(given.Members, cancellationToken);
         string id = ClusterRecognition.Identify(stale, ca, Hosts) ?? throw NotFound();
         IReadOnlyList<EtcdClusterMember> entries = await MembersAsync(id, cancellationToken);
-        await SurveyAsync(entries.Where(e => HostOf(e, id) is null).Select(Guess), cancellationToken);
+        await SurveyAsync(entries.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
 
         (EtcdMember Member, SurveyedHost? Host)[] members = [.. entries.Select(e => (Member(e, entries, HostOf(e, id)), HostOf(e, id)))];
         SurveyedHost[] own = [.. members.Select(m => m.Host).OfType<SurveyedHost>().OrderBy(h => h.ClusterId is null)];
@@ -64,7 +65,7 @@ internal sealed class ClusterRefresher(
             _warnings);
         if (staged is not null && !isStagedOwn && !IsSameCluster(staged, topology))
         {
-            throw new EtcdStagingException(EtcdError.StagingFolderForeign, stagingPath, staged, given);
+            throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, stagingPath, staged, given);
         }
 
         _warnings.AddRange(members.Where(m => m.Host is null).Select(
@@ -89,7 +90,7 @@ internal sealed class ClusterRefresher(
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
 
-    // If the member that is supposed to have the CA key has its other files but not the key, somebody has moved or removed the key.
+    // If the recorded CA key host has its CA certificate but not the key, the key was moved or deleted.
     private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
         => members.Any(m => m.Member.Name == decided && m.Host is { Ca: not null, Decisions.HasCaKey: false })
             ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
@@ -128,34 +129,34 @@ internal sealed class ClusterRefresher(
 
             // ClusterHosts keeps one connection per name, and here one name can have an old and a new host.
             await using ClusterHosts hosts = Connect();
-            _hosts[member.Address] = await SurveyedHost.AtAsync(await hosts.OpenAsync(member, token), given, member, token);
+            _hosts[member.Address] = await SurveyedHost.InspectAsync(await hosts.OpenAsync(member, token), given, member, token);
         },
         cancellationToken);
 
     private ClusterHosts Connect() => new(connector, member => targets.Resolve(member, given));
 
-    // The hosts with the cluster's data. If no host has data, the hosts that still have their member's manifest.
-    private SurveyedHost[] Witnesses(string id) => Hosts.Any(h => h.ClusterId == id)
+    // Returns the hosts that have the cluster's data. If no host has data, returns the hosts that still have their member's manifest.
+    private SurveyedHost[] HostsOfCluster(string id) => Hosts.Any(h => h.ClusterId == id)
         ? [.. Hosts.Where(h => h.ClusterId == id)]
         : [.. Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
 
     private SurveyedHost? HostOf(EtcdClusterMember entry, string id)
     {
-        SurveyedHost[] witnesses = Witnesses(id);
+        SurveyedHost[] witnesses = HostsOfCluster(id);
         return witnesses.FirstOrDefault(h => h.MemberId == entry.Id)
             ?? witnesses.FirstOrDefault(h => h.Name == entry.Name && h.PeerUrl == entry.PeerUrls[0])
             ?? Hosts.FirstOrDefault(h => IsAt(h.Via, entry) && (h.ClusterId ?? id) == id && (h.Name ?? h.Config?.NodeName) == entry.Name
                 && witnesses.Any(witness => h.Trusts(witness.Ca)));
     }
 
-    // The members in the order of initial-cluster.
+    // Returns the members in the order of initial-cluster.
     private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(string id, CancellationToken cancellationToken)
     {
-        IReadOnlyList<EtcdClusterMember> configured = ConfiguredMembers(Witnesses(id));
-        await SurveyAsync(configured.Where(e => HostOf(e, id) is null).Select(Guess), cancellationToken);
-        configured = ConfiguredMembers(Witnesses(id));
+        IReadOnlyList<EtcdClusterMember> configured = ConfiguredMembers(HostsOfCluster(id));
+        await SurveyAsync(configured.Where(e => HostOf(e, id) is null).Select(GuessHost), cancellationToken);
+        configured = ConfiguredMembers(HostsOfCluster(id));
         IReadOnlyList<EtcdClusterMember>?[] lists = await Task.WhenAll(
-            Witnesses(id).Where(h => h.IsEtcdRunning).Select(h => TryListAsync(h, cancellationToken)));
+            HostsOfCluster(id).Where(h => h.IsEtcdRunning).Select(h => TryListAsync(h, cancellationToken)));
         if (lists.OfType<IReadOnlyList<EtcdClusterMember>>()
             .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
             .MaxBy(g => g.Count())?.First() is not { } listed)
@@ -191,7 +192,7 @@ internal sealed class ClusterRefresher(
         }
     }
 
-    // Commands keep kubeadmcfg.yaml current on every host. A manifest is current only about its own member.
+    // The cmdlets keep kubeadmcfg.yaml up to date on every host. A manifest is reliable only for its own member.
     private List<EtcdClusterMember> ConfiguredMembers(SurveyedHost[] witnesses)
     {
         string stale = given.InitialCluster();
@@ -211,8 +212,8 @@ internal sealed class ClusterRefresher(
         static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
     }
 
-    // How to reach the host of a member. A new host is reached like the member's old host, or like the first one.
-    private EtcdMember Guess(EtcdClusterMember entry)
+    // Guesses the SSH target of a member's host. A new host gets the SSH settings of the member's old host, or else of the first host.
+    private EtcdMember GuessHost(EtcdClusterMember entry)
     {
         string host = UrlOf(entry).Host;
         EtcdSshTarget? like = (given.Members.FirstOrDefault(m => m.Name == entry.Name) ?? given.Members[0]).SshTarget;
@@ -226,11 +227,11 @@ internal sealed class ClusterRefresher(
         HostKeyPolicy = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
     };
 
-    // Continues the listed member of the same name or, after a rename, of the same address.
+    // Starts from the topology's member with the same name or, after a rename, with the same address.
     private EtcdMember Member(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, SurveyedHost? host)
     {
         MemberUrl url = UrlOf(entry);
-        EtcdMember via = host?.Via ?? Guess(entry);
+        EtcdMember via = host?.Via ?? GuessHost(entry);
         EtcdMember? old = given.Members.FirstOrDefault(m => m.Name == entry.Name)
             ?? given.Members.FirstOrDefault(m => IsAt(m, entry) && entries.All(e => e.Name != m.Name));
         string address = url.IsAddress ? url.Host

@@ -4,7 +4,7 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Defragments the databases that have enough free space to be worth it.</summary>
+/// <summary>Defragments the databases that have enough free space to reclaim, according to the policy.</summary>
 internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, DefragmentationPolicy policy)
     : Procedure<IReadOnlyList<EtcdDefragmentation>>(context)
 {
@@ -14,12 +14,12 @@ internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<
         "Defragment " + string.Join(", ", state.Select(d => $"{d.Member} ({EtcdHealthText.Size(d.SizeBefore)}, {d.FreePercent} % free)")),
         [new Defragmentation(Context, QuorumGuard, policy).PhaseFor([.. state.Select(d => d.Member)])]);
 
-    /// <returns>The databases that are worth it. The others are reported as unchanged.</returns>
+    /// <returns>The databases that the policy selects. The others are reported as unchanged.</returns>
     protected override async Task<IReadOnlyList<EtcdDefragmentation>> ObserveAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await Context.ObserveAsync(members, cancellationToken);
         ILookup<bool, EtcdDefragmentation> isWorthIt =
-            members.Select(m => Defragmentation.Of(view, m) with { StagingPath = Context.StagingPath }).ToLookup(policy.IsWorthIt);
+            members.Select(m => Defragmentation.Of(view, m) with { StagingPath = Context.StagingPath }).ToLookup(policy.ShouldDefragment);
         isWorthIt[false].ToList().ForEach(Context.Events.Detail);
         return [.. isWorthIt[true]];
     }

@@ -2,22 +2,22 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>Recognises why sudo ran nothing, by what it says under LC_ALL=C (sudo 1.8 and 1.9, and sudo-rs).</summary>
+/// <summary>Determines why sudo refused to run a command, from its messages under LC_ALL=C (sudo 1.8 and 1.9, and sudo-rs).</summary>
 internal static class SudoRefusal
 {
-    // In order: a line about a terminal comes together with one about a password, and then the terminal is what is missing; a locked
-    // account says so before it refuses the password.
+    // The first match wins. A missing terminal also prints a password message, and a locked account also prints a wrong-password message,
+    // so the terminal and account entries come before those password entries.
     private static readonly (string Said, EtcdError? Id)[] Refusals =
     [
-        ("account is locked", EtcdError.SudoAccountRefused),
-        ("Account expired or PAM config lacks", EtcdError.SudoAccountRefused),
-        ("Account or password is expired", EtcdError.SudoAccountRefused),
-        ("account validation failure", EtcdError.SudoAccountRefused),
-        ("Password expired, contact", EtcdError.SudoAccountRefused),
-        ("unable to change expired password", EtcdError.SudoAccountRefused),
-        ("try again", EtcdError.SudoPasswordWrong),
-        ("incorrect password attempt", EtcdError.SudoPasswordWrong),
-        ("incorrect authentication attempt", EtcdError.SudoPasswordWrong),
+        ("account is locked", EtcdError.SudoAccountRejected),
+        ("Account expired or PAM config lacks", EtcdError.SudoAccountRejected),
+        ("Account or password is expired", EtcdError.SudoAccountRejected),
+        ("account validation failure", EtcdError.SudoAccountRejected),
+        ("Password expired, contact", EtcdError.SudoAccountRejected),
+        ("unable to change expired password", EtcdError.SudoAccountRejected),
+        ("try again", EtcdError.SudoPasswordIncorrect),
+        ("incorrect password attempt", EtcdError.SudoPasswordIncorrect),
+        ("incorrect authentication attempt", EtcdError.SudoPasswordIncorrect),
         ("you must have a tty", EtcdError.SudoTerminalRequired),
         ("a terminal is required", EtcdError.SudoTerminalRequired),
         ("no tty present", EtcdError.SudoTerminalRequired),
@@ -29,7 +29,7 @@ internal static class SudoRefusal
         ("I'm afraid I can't do that", EtcdError.SudoNotAllowed),
     ];
 
-    /// <returns>The error; null when sudo has no part in it.</returns>
+    /// <returns>The sudo error; null if sudo did not cause the failure.</returns>
     public static EtcdSudoException? Recognize(ReadOnlySpan<byte> errorOutput, string host, string marker)
     {
         string prompt = marker + RemoteShellProtocol.Prompt;
@@ -41,9 +41,9 @@ internal static class SudoRefusal
             .. all.Where(l => l.Contains("sudo", StringComparison.Ordinal) || l.StartsWith("Sorry, user", StringComparison.Ordinal)),
         ];
         EtcdError? id = Refusals.FirstOrDefault(refusal => text.Contains(refusal.Said, StringComparison.Ordinal)).Id
-            ?? (askedTwice ? EtcdError.SudoPasswordWrong : null);
+            ?? (askedTwice ? EtcdError.SudoPasswordIncorrect : null);
         return id is { } known ? new EtcdSudoException(known, host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host }
-            : lines.Any(IsMissing) ? new EtcdSudoException(EtcdError.SudoMissing, host) { Subject = host }
+            : lines.Any(IsMissing) ? new EtcdSudoException(EtcdError.SudoNotFound, host) { Subject = host }
             : lines.Any(
                 line => line.StartsWith("sudo: ", StringComparison.Ordinal)
                     && !line.Contains("unable to resolve host", StringComparison.Ordinal))
@@ -51,7 +51,7 @@ internal static class SudoRefusal
                 : null;
     }
 
-    // The shell's own words: "sh: 1: exec: sudo: not found", "sh: line 1: exec: sudo: not found", "sudo: command not found".
+    // Matches the shell's messages: "sh: 1: exec: sudo: not found", "sh: line 1: exec: sudo: not found", "sudo: command not found".
     private static bool IsMissing(string line) =>
         line.TrimEnd().EndsWith("sudo: not found", StringComparison.Ordinal)
         || line.TrimEnd().EndsWith("sudo: command not found", StringComparison.Ordinal)

@@ -16,8 +16,8 @@ public sealed class EtcdClientCredentialsTests : IDisposable
         (string certificate, string key) = _ca.Issue("client");
         (_, string otherKey) = _ca.Issue("client");
 
-        Assert.Equal("EtcdTrustInvalid", Refused("no PEM", certificate, key));
-        Assert.Equal("EtcdTrustInvalid", Refused(certificate, certificate, key));
+        Assert.Equal("EtcdCaCertificateInvalid", Refused("no PEM", certificate, key));
+        Assert.Equal("EtcdCaCertificateInvalid", Refused(certificate, certificate, key));
         Assert.Equal("EtcdClientCertificateInvalid", Refused(_ca.Pem, key, key));
         Assert.Equal("EtcdClientKeyInvalid", Refused(_ca.Pem, certificate, certificate));
         Assert.Equal("EtcdClientKeyInvalid", Refused(_ca.Pem, certificate, otherKey));
@@ -35,6 +35,33 @@ public sealed class EtcdClientCredentialsTests : IDisposable
 
         Assert.True(fromSec1.Certificate.HasPrivateKey);
         Assert.True(fromPkcs8.Certificate.HasPrivateKey);
+    }
+
+    [Fact]
+    public void A_failure_of_the_operating_system_is_not_blamed_on_a_valid_key()
+    {
+        (string pem, string key) = _ca.Issue("client");
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        var failure = new CryptographicException("Access denied.");
+
+        Assert.Equal("ClientKeyLoadFailed", EtcdClientCredentials.KeyError(failure, certificate, key).ErrorId);
+        Assert.Equal("EtcdClientKeyInvalid", EtcdClientCredentials.KeyError(failure, certificate, _ca.Issue("other").Key).ErrorId);
+    }
+
+    [Theory]
+    [InlineData(true, new[] { X509KeyStorageFlags.UserKeySet })]
+    [InlineData(false, new[] { X509KeyStorageFlags.UserKeySet, X509KeyStorageFlags.MachineKeySet })]
+    public void The_machines_key_store_is_used_only_without_a_user_profile(bool hasProfile, X509KeyStorageFlags[] expected)
+    {
+        List<X509KeyStorageFlags> tried = [];
+
+        using X509Certificate2 imported = EtcdClientCredentials.ImportIntoKeyStore(store =>
+        {
+            tried.Add(store);
+            return hasProfile || store != X509KeyStorageFlags.UserKeySet ? X509Certificate2.CreateFromPem(_ca.Pem) : throw new CryptographicException();
+        });
+
+        Assert.Equal(expected, tried);
     }
 
     // Go accepts any certificate of its pool as the end of a chain, and so does etcd.

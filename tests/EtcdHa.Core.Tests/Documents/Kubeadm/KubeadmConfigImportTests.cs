@@ -17,7 +17,7 @@ public sealed class KubeadmConfigImportTests
 
         EtcdTopology page = TopologyRules.Validate(Samples.Page("v" + version["kubeadm-".Length..])).Topology;
         Assert.Equal(TopologyFile.Write(page), TopologyFile.Write(read.Topology));
-        Assert.DoesNotContain(read.Warnings, w => w.Contains("No file", StringComparison.Ordinal));
+        Assert.DoesNotContain(read.Warnings, w => w.Contains("No configuration file", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class KubeadmConfigImportTests
         ValidatedTopology read = Read(text);
 
         Assert.Equal(["infra0", "infra1", "infra2"], read.Topology.Members.Select(m => m.Name));
-        Assert.Contains(read.Warnings, w => w.Contains("No file of infra", StringComparison.Ordinal));
+        Assert.Contains(read.Warnings, w => w.Contains("No configuration file was specified for infra", StringComparison.Ordinal));
         EtcdMember member = read.Topology.Members.Single(m => text.Contains($"    name: {m.Name}\n", StringComparison.Ordinal));
         Assert.Equal(text, KubeadmConfigWriter.Write(read.Topology, member));
     }
@@ -55,7 +55,7 @@ public sealed class KubeadmConfigImportTests
         catch (EtcdTopologyException e)
         {
             // Two URLs of one listener, a variable of a flag that the manifest sets, an image that does not start: no topology has these.
-            Assert.Contains(e.ErrorId, new[] { "KubeadmConfigNotTopology", "ExtraEnvShadowed", "ImageTagIncompatible", "ExtraArgOwned" });
+            Assert.Contains(e.ErrorId, new[] { "KubeadmConfigValueUnsupported", "ExtraEnvShadowed", "ImageTagIncompatible", "ExtraArgConflict" });
         }
     }
 
@@ -86,14 +86,14 @@ public sealed class KubeadmConfigImportTests
     public void Many_topologies_come_back_from_every_api_version(string version, string api) => A_topology_comes_back_from_every_api_version(version, api);
 
     [Theory]
-    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2380", "etcd will listen on https://10.0.0.6:2380 only")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://0.0.0.0:2379", "etcd will listen on https://10.0.0.6:2379 only")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://10.0.0.6:2379, http://127.0.0.1:2379", "has http://127.0.0.1:2379 besides")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://localhost:2379,https://10.0.0.6:2379", "has https://localhost:2379 besides")]
-    [InlineData("value: new", "value: existing", "in a member's first start only")]
-    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0", "they are taken from initial-cluster")]
-    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1", "is taken to be v1.36.3")]
-    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9", "is taken to be v1.36.3")]
+    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2380", "etcd will listen only on https://10.0.0.6:2380")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://0.0.0.0:2379", "etcd will listen only on https://10.0.0.6:2379")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://10.0.0.6:2379, http://127.0.0.1:2379", "also includes http://127.0.0.1:2379.")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://localhost:2379,https://10.0.0.6:2379", "also includes https://localhost:2379.")]
+    [InlineData("value: new", "value: existing", "only on a member's first start")]
+    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0", "uses the values from initial-cluster")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1", "is treated as v1.36.3")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9", "is treated as v1.36.3")]
     public void B14_B15_B18_What_people_have_and_a_topology_has_not_is_a_warning(string page, string theirs, string warning)
     {
         string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
@@ -159,7 +159,7 @@ public sealed class KubeadmConfigImportTests
         ValidatedTopology read = Read(text);
 
         Assert.Equal(text, KubeadmConfigWriter.Write(read.Topology, read.Topology.Members[0]));
-        Assert.Contains(read.Warnings, w => w.Contains("etcd takes 'http://127.0.0.1:2391'; 'http://127.0.0.1:2381' has no effect", StringComparison.Ordinal));
+        Assert.Contains(read.Warnings, w => w.Contains("etcd uses 'http://127.0.0.1:2391'. Ignored: 'http://127.0.0.1:2381'", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class KubeadmConfigImportTests
             .Replace("value: https://10.0.0.6:2379", "value: https://10.0.0.6:2379,https://127.0.0.1:2379", StringComparison.Ordinal)
             .Replace("name: advertise-client-urls\n          value: https://10.0.0.6:2379,https://127.0.0.1:2379", "name: advertise-client-urls\n          value: https://10.0.0.6:2379", StringComparison.Ordinal);
 
-        Assert.Contains(Read(text).Warnings, w => w.Contains("https://127.0.0.1:2379 besides", StringComparison.Ordinal));
+        Assert.Contains(Read(text).Warnings, w => w.Contains("also includes https://127.0.0.1:2379.", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -204,7 +204,7 @@ public sealed class KubeadmConfigImportTests
         ValidatedTopology read = KubeadmConfigImport.Read([new("a.yaml", Golden.Text("kubeadm-1.20.2/old-v1beta1/config.yaml"))], "v1.36.3");
 
         Assert.Equal("v1beta4", read.Topology.KubeadmApiVersion);
-        Assert.Contains(read.Warnings, w => w.Contains("does not read v1beta1", StringComparison.Ordinal));
+        Assert.Contains(read.Warnings, w => w.Contains("does not support v1beta1", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -216,9 +216,9 @@ public sealed class KubeadmConfigImportTests
     {
         string second = Golden.Text("kubeadm-1.36.3/infra1/config.yaml").Replace(old, changed, StringComparison.Ordinal);
 
-        EtcdTopologyException error = Refused("KubeadmConfigContradiction", Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), second);
+        EtcdTopologyException error = Refused("KubeadmConfigConflict", Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), second);
 
-        Assert.Contains("0.yaml and 1.yaml contradict each other in " + what, error.Message, StringComparison.Ordinal);
+        Assert.Contains("0.yaml and 1.yaml have different values for " + what, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -227,18 +227,18 @@ public sealed class KubeadmConfigImportTests
         string old = File("v1.30.14", "v1beta3", 0, "http://127.0.0.1:2381");
         KubeadmConfigText[] files = [new("old.yaml", old), new("new.yaml", File("v1.36.3", "v1beta4", 1, "http://127.0.0.1:2381"))];
 
-        Assert.Contains("-KubernetesVersion", Refused("KubeadmConfigContradiction", [.. files.Select(f => f.Text)]).RecommendedAction, StringComparison.Ordinal);
+        Assert.Contains("-KubernetesVersion", Refused("KubeadmConfigConflict", [.. files.Select(f => f.Text)]).RecommendedAction, StringComparison.Ordinal);
         Assert.Equal("v1.36.3", KubeadmConfigImport.Read(files, "v1.36.3").Topology.KubernetesVersion);
     }
 
     [Theory]
-    [InlineData("10.0.0.6:2380,infra1", "10.0.0.6:2380, infra1", "KubeadmConfigNotTopology")]
-    [InlineData("initial-cluster\n          value: infra0=https://10.0.0.6:2380", "initial-cluster\n          value: infra0=http://10.0.0.6:2380", "KubeadmConfigNotTopology")]
+    [InlineData("10.0.0.6:2380,infra1", "10.0.0.6:2380, infra1", "KubeadmConfigValueUnsupported")]
+    [InlineData("initial-cluster\n          value: infra0=https://10.0.0.6:2380", "initial-cluster\n          value: infra0=http://10.0.0.6:2380", "KubeadmConfigValueUnsupported")]
     [InlineData("infra1=https://10.0.0.7:2380", "infra1=https://etcd1.example.com:2380", "KubeadmConfigMemberAddressUnknown")]
-    [InlineData("infra1=https://10.0.0.7:2380", "infra0=https://10.0.0.7:2380", "KubeadmConfigNotTopology")]
-    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 10.0.0.5", "KubeadmConfigNotTopology")]
-    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2390", "KubeadmConfigNotTopology")]
-    [InlineData("value: infra0\n", "value: other\n", "KubeadmConfigNotTopology")]
+    [InlineData("infra1=https://10.0.0.7:2380", "infra0=https://10.0.0.7:2380", "KubeadmConfigValueUnsupported")]
+    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 10.0.0.5", "KubeadmConfigValueUnsupported")]
+    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2390", "KubeadmConfigValueUnsupported")]
+    [InlineData("value: infra0\n", "value: other\n", "KubeadmConfigValueUnsupported")]
     [InlineData("    name: infra0\nlocal", "    name: infra9\nlocal", "KubeadmConfigMemberNotInCluster")]
     [InlineData("kubernetesVersion: v1.36.3\n", "", "KubeadmConfigVersionMissing")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: stable", "KubeadmConfigVersionMissing")]
@@ -248,7 +248,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3\ncaCertificateValidityPeriod: 1h", "ValidityInvalid")]
     [InlineData("serverCertSANs:\n        - \"10.0.0.6\"", "serverCertSANs:\n        - Infra0", "SanInvalid")]
     [InlineData("    local:\n", "    local:\n        dataDir: relative/dir\n", "PathNotAbsolute")]
-    [InlineData("name: initial-cluster-state", "name: client-cert-auth", "ExtraArgOwned")]
+    [InlineData("name: initial-cluster-state", "name: client-cert-auth", "ExtraArgConflict")]
     public void What_a_topology_cannot_say_or_kubeadm_accepts_without_sense_is_refused(string old, string changed, string errorId)
     {
         string page = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
@@ -289,9 +289,9 @@ public sealed class KubeadmConfigImportTests
     {
         string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
 
-        EtcdTopologyException error = Refused("KubeadmConfigMemberTwice", text, text);
+        EtcdTopologyException error = Refused("KubeadmConfigMemberDuplicate", text, text);
 
-        Assert.Contains("0.yaml and 1.yaml are both for member 'infra0'", error.Message, StringComparison.Ordinal);
+        Assert.Contains("0.yaml and 1.yaml both configure member 'infra0'", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -54,7 +54,7 @@ public sealed class ManifestImportTests
     {
         var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(Members(Golden.Text(file)), new()));
 
-        Assert.Contains(refusal.ErrorId, new[] { "ExtraArgUnknownToEtcd", "ExtraArgNamedTwice", "ImageTagIncompatible" });
+        Assert.Contains(refusal.ErrorId, new[] { "ExtraArgUnsupported", "ExtraArgAliasConflict", "ImageTagIncompatible" });
     }
 
     [Theory]
@@ -140,7 +140,7 @@ public sealed class ManifestImportTests
         ValidatedTopology read = ManifestImport.Read([members[0] with { Manifest = manifest, Settings = settings }, .. members.Skip(1)], new());
 
         Assert.Equal(TopologyFile.Write(expected), TopologyFile.Write(read.Topology));
-        Assert.StartsWith("infra0: etcd has its settings from /etc/etcd/etcd.conf.yaml.", read.Warnings[0], StringComparison.Ordinal);
+        Assert.StartsWith("infra0: etcd reads its settings from /etc/etcd/etcd.conf.yaml.", read.Warnings[0], StringComparison.Ordinal);
     }
 
     [Theory]
@@ -153,7 +153,7 @@ public sealed class ManifestImportTests
 
         var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(members, new()));
 
-        Assert.Equal("KubeadmConfigNotTopology", refusal.ErrorId);
+        Assert.Equal("KubeadmConfigValueUnsupported", refusal.ErrorId);
         Assert.Contains($"infra0: {what} is ", refusal.Message, StringComparison.Ordinal);
     }
 

@@ -41,9 +41,9 @@ public sealed class ClusterPlannerTests
         Assert.All(plan.Steps.Where(s => s.Target.EndsWith(".yaml", StringComparison.Ordinal)), s => Assert.NotNull(s.After.Sha256));
         EtcdPlanStep manifest = plan.Steps[^1];
         Assert.Equal((MemberSteps.ManifestPath, EtcdChange.Created, false), (manifest.Target, manifest.Change, manifest.RestartsEtcd));
-        Assert.Equal("etcd on infra0 starts; 0 of 1 run, quorum 1", manifest.QuorumEffect);
+        Assert.Equal("etcd on infra0 starts; 0 of 1 running, quorum 1", manifest.QuorumEffect);
         Assert.Equal("kubelet.service", plan.Steps.Single(s => s.Change == EtcdChange.Restarted).RestartsUnit);
-        Assert.Matches(@"^Plan: \d+ to create, 1 kubelet restart on 1 host; no member runs yet\.$", plan.Summary);
+        Assert.Matches(@"^Plan: \d+ to create, 1 kubelet restart on 1 host; no member is running yet\.$", plan.Summary);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class ClusterPlannerTests
         EtcdPlan plan = await cluster.PlanAsync();
 
         Assert.Empty(plan.Steps);
-        Assert.Equal("No changes: 1 host and the staging folder are as the topology wants them.", plan.Summary);
+        Assert.Equal("No changes: 1 host and the staging folder match the topology.", plan.Summary);
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class ClusterPlannerTests
 
         Assert.Equal(2, plan.Steps.Count);
         (EtcdPlanStep key, EtcdPlanStep pod) = (plan.Steps[0], plan.Steps[1]);
-        Assert.Equal(("mode 0644, wanted 0600", "0644", "0600", ""), (key.Reason, key.Before!.Mode, key.After.Mode, key.Diff));
+        Assert.Equal(("mode 0644, desired 0600", "0644", "0600", ""), (key.Reason, key.Before!.Mode, key.After.Mode, key.Diff));
         Assert.Equal(key.Before.Sha256, key.After.Sha256);
         Assert.Equal(("content differs", Sha256(manifest)), (pod.Reason, pod.After.Sha256));
         Assert.Contains("-    - --snapshot-count=5\n+    - --snapshot-count=10000\n", pod.Diff, StringComparison.Ordinal);
@@ -106,7 +106,7 @@ public sealed class ClusterPlannerTests
 
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => cluster.TryPlanAsync());
 
-        Assert.Equal("CertificateSetWrong", error.ErrorId);
+        Assert.Equal("CertificateSetInvalid", error.ErrorId);
         Assert.Contains("New-EtcdCertificateSet -Reissue", error.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal(before, cluster.Host.Traffic.Count);
     }
@@ -120,7 +120,7 @@ public sealed class ClusterPlannerTests
 
         Assert.Null(await cluster.TryPlanAsync());
 
-        Assert.Equal("HostAuthorityDiffers", Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]).ErrorId);
+        Assert.Equal("HostCaMismatch", Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]).ErrorId);
     }
 
     // The wrong folder, or a lost one: certificates of a new CA would end the cluster that runs.
@@ -134,7 +134,7 @@ public sealed class ClusterPlannerTests
         Assert.Null(await cluster.TryPlanAsync());
 
         EtcdHostException error = Assert.IsType<EtcdHostException>(cluster.Failures[cluster.Member]);
-        Assert.Equal("HostAuthorityUnknown", error.ErrorId);
+        Assert.Equal("HostCaNotStaged", error.ErrorId);
         Assert.Contains(cluster.StagingPath, error.Message, StringComparison.Ordinal);
     }
 
@@ -164,12 +164,12 @@ public sealed class ClusterPlannerTests
         await folder.Certificates(topology, cluster.Member, now).EnsureAsync(CertificateReplacement.None, token);
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(cluster.StagingPath, cluster.Member, includeCaKey: true);
         HostSession session = cluster.Host.Session;
-        var site = new MemberTarget(topology, cluster.Member, session.HostName, cluster.StagingPath);
+        var target = new MemberTarget(topology, cluster.Member, session.HostName, cluster.StagingPath);
         var tools = new StepTools(OperationLog.Silent) { KubeletTimeout = TimeSpan.FromSeconds(2), Now = now };
-        await KubeletInstaller.InstallAsync(session, site, new KubeletOptions(), tools, token);
-        await MemberFilesCopier.CopyAsync(session, site, MemberSteps.MemberFiles(topology, pki, config), false, tools, token);
+        await KubeletInstaller.InstallAsync(session, target, new KubeletOptions(), tools, token);
+        await MemberFilesCopier.CopyAsync(session, target, MemberSteps.MemberFiles(topology, pki, config), false, tools, token);
         ExpectedFiles expected = StagedMember.Expect(cluster.StagingPath, cluster.Member, false);
-        await StaticPodInstaller.InstallAsync(session, site, expected, EtcdManifestGenerator.Native, tools, token);
+        await StaticPodInstaller.InstallAsync(session, target, expected, EtcdManifestGenerator.Native, tools, token);
         Assert.Equal(EtcdManifest.Write(topology, cluster.Member), cluster.Host.Read(MemberSteps.ManifestPath));
         Assert.Equal(9, KubeadmCertificates.FilesOf(true).Count(n => n != KubeadmCertificates.CaCertificateFile));
     }

@@ -71,12 +71,12 @@ public sealed class ClusterReporterTests
         ClusterReport report = await ReportAsync(cluster);
 
         Assert.Equal(["content differs"], Row(report, MemberSteps.ManifestPath).Findings);
-        Assert.Equal(["content differs; mode 0600, wanted 0644"], Row(report, DropIn).Findings);
+        Assert.Equal(["content differs; mode 0600, desired 0644"], Row(report, DropIn).Findings);
         Assert.False(Row(report, MemberSteps.KubeletUnit).Right);
         Assert.Equal(3, report.Summary.PendingChanges);
         Assert.Equal(3, report.Plan!.Steps.Count);
         Assert.Contains(report.Summary.Findings, f => f is { Member: "infra0", Text: "the kubelet is failed (failed)" });
-        Assert.Contains(report.Summary.Findings, f => f.Text.StartsWith("the manifest names registry.example/etcd:1", StringComparison.Ordinal));
+        Assert.Contains(report.Summary.Findings, f => f.Text.StartsWith("the manifest uses registry.example/etcd:1", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class ClusterReporterTests
 
         Assert.All(report.Files, f => Assert.True(f.Right, $"{f.Path}: {string.Join("; ", f.Findings)}"));
         Assert.Null(report.Summary.PendingChanges);
-        Assert.Contains("no staging folder", report.Summary.PendingProblem, StringComparison.Ordinal);
+        Assert.Contains("no certificates", report.Summary.PendingProblem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class ClusterReporterTests
 
         ClusterReport report = await ReportAsync(cluster);
 
-        Assert.Contains("no kubelet", Assert.Single(Row(report, MemberSteps.KubeletUnit).Findings), StringComparison.OrdinalIgnoreCase);
+        Assert.Contains("kubelet.service was not found", Assert.Single(Row(report, MemberSteps.KubeletUnit).Findings), StringComparison.OrdinalIgnoreCase);
         Assert.Equal("not-found", report.Members[0].Host.KubeletState);
         Assert.Null(report.Members[0].Host.ImageDigest);
         Assert.NotNull(report.Summary.PendingProblem);

@@ -76,20 +76,21 @@ public sealed class RecordedSettingsTests : CommandTest
     [Fact]
     public void Another_certificates_directory_for_some_control_plane_hosts_is_refused() => Refusal(
         $"{Topology} -ControlPlane 192.0.2.10 | Copy-EtcdClientFiles 192.0.2.11 -CertificatesDirectory /etc/pki",
-        "ControlPlaneDirectoryDiffers", "CopyEtcdClientFiles");
+        "ControlPlaneDirectoryMismatch", "CopyEtcdClientFiles");
 
     [Fact]
     public void The_schedule_is_not_changed_for_some_members_only()
-        => Refusal($"{WithoutSsh} | Register-EtcdBackupSchedule -Member infra0", "ClusterNotWhole", "RegisterEtcdBackupSchedule");
+        => Refusal($"{WithoutSsh} | Register-EtcdBackupSchedule -Member infra0", "AllMembersRequired", "RegisterEtcdBackupSchedule");
 
     [Fact]
     public void U1_The_status_has_a_note_when_no_control_plane_host_is_listed()
     {
-        ScriptResult result = Run($"{Topology} | Get-EtcdClusterStatus");
+        ScriptResult result = Run($"{Topology} | Get-EtcdCluster");
 
         EtcdClusterStatus status = Assert.Single(result.As<EtcdClusterStatus>());
         Assert.False(status.IsControlPlaneChecked);
-        Assert.Equal([Assert.Single(status.Notes)], result.Warnings);
+        Assert.Single(status.Notes);
+        Assert.Contains("Copy-EtcdClientFiles", Run($"{Topology} | Get-EtcdCluster | Out-String").Text(), StringComparison.Ordinal);
         Assert.DoesNotContain(status.Notes[0], status.Problems);
     }
 }

@@ -20,7 +20,10 @@ public sealed class ExportEtcdReportTests : CommandTest
         Assert.Null(result.Terminating);
         Assert.Empty(result.Output);
         Assert.Equal(["infra0", "infra1", "infra2"], result.Errors.Select(e => e.ErrorDetails.Message.Split(':')[0]).Order());
-        Assert.Contains("health is not asked", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Collection(
+            result.Warnings,
+            warning => Assert.Contains("does not include a health check", warning, StringComparison.Ordinal),
+            warning => Assert.Contains($"written to {Folder["report.json"]}", warning, StringComparison.Ordinal));
         using var report = JsonDocument.Parse(File.ReadAllText(Folder["report.json"]));
         JsonElement root = report.RootElement;
         Assert.Equal(JsonValueKind.Null, root.GetProperty("summary").GetProperty("healthy").ValueKind);
@@ -56,7 +59,7 @@ public sealed class ExportEtcdReportTests : CommandTest
     {
         Folder.Write("report.json", "an older one");
 
-        ErrorRecord error = Refusal("$topology | Export-EtcdReport -Path ./report.html -Format Both", "TopologyFileExists", "ExportEtcdReport");
+        ErrorRecord error = Refusal("$topology | Export-EtcdReport -Path ./report.html -Format Both", "FileAlreadyExists", "ExportEtcdReport");
 
         Assert.Equal(ErrorCategory.ResourceExists, error.CategoryInfo.Category);
         Assert.Equal("an older one", File.ReadAllText(Folder["report.json"]));
@@ -125,8 +128,8 @@ public sealed class ExportEtcdReportTests : CommandTest
     public void One_report_is_of_one_cluster()
     {
         ErrorRecord error = Refusal(
-            "$topology, (New-EtcdMember other 192.0.2.9 | New-EtcdTopology -WarningAction Ignore) | Export-EtcdReport -Path ./report.html", "ReportOfSeveralClusters", "ExportEtcdReport");
-        Assert.Contains("of one cluster", error.ErrorDetails.Message, StringComparison.Ordinal);
+            "$topology, (New-EtcdMember other 192.0.2.9 | New-EtcdTopology -WarningAction Ignore) | Export-EtcdReport -Path ./report.html", "SingleClusterRequired", "ExportEtcdReport");
+        Assert.Contains("only one cluster", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateFiles(Folder.Path));
     }
 

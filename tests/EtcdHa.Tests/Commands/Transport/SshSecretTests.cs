@@ -41,7 +41,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
 
         ScriptResult result = Run(Look);
 
-        Assert.Equal([$"Passphrase of {_key}: ", $"That was wrong. Passphrase of {_key}: "], Session.Host.SecretQuestions);
+        Assert.Equal([$"Passphrase of {_key}: ", $"Wrong passphrase. Passphrase of {_key}: "], Session.Host.SecretQuestions);
         Assert.Equal(3, result.Verbose.Count(line => line.Contains($"logged in with {_key} (ssh-ed25519 SHA256:", StringComparison.Ordinal)));
         AssertNoSecret(result, "wr0ngphrase");
     }
@@ -74,9 +74,9 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
             + "$c = [pscredential]::new('root', $w); " + Look + "-KeyPassphrase $p -Credential $c -Member infra0");
 
         string message = Assert.Single(result.Errors).Exception.Message;
-        Assert.StartsWith("SshLoginRefused", result.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("SshAuthenticationFailed", result.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("Tried: the password (password)", message, StringComparison.Ordinal);
-        Assert.Contains("The passphrase does not open the private key file", message, StringComparison.Ordinal);
+        Assert.Contains("The passphrase for the private key file", message, StringComparison.Ordinal);
 
         // sshd's log is read beside the test, and may be later than its answer.
         SpinWait.SpinUntil(() => _host.LogCount("Failed password") > before, TimeSpan.FromSeconds(30));

@@ -1,0 +1,114 @@
+namespace EtcdHa;
+
+/// <summary>A certificate of a cluster, read from a file or from a member's TLS handshake. Contains no key material.</summary>
+public sealed record EtcdCertificateStatus : ICompactJson
+{
+    // Expiry within a week is an error, because there is no time left to schedule a maintenance window.
+    private const int CriticalDays = 7;
+
+    /// <summary>The topology of the cluster.</summary>
+    public required EtcdTopology Topology { get; init; }
+
+    /// <summary>
+    /// The member that the certificate belongs to; null for the CA in the staging folder and for files on a control plane host.
+    /// </summary>
+    public EtcdMember? Member { get; init; }
+
+    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    public string? StagingPath { get; init; }
+
+    /// <summary>Where the certificate was found.</summary>
+    public required EtcdCertificateSource Source { get; init; }
+
+    /// <summary>The SSH target that was inspected or used to reach the member; null for the workstation.</summary>
+    public string? HostName { get; init; }
+
+    /// <summary>
+    /// kubeadm's base name: <c>etcd/ca</c>, <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c> or
+    /// <c>apiserver-etcd-client</c>.
+    /// </summary>
+    public required string Name { get; init; }
+
+    /// <summary>
+    /// The absolute path of the file. For a certificate from a TLS handshake, the URL, such as <c>https://10.0.0.6:2379</c>.
+    /// </summary>
+    public required string Path { get; init; }
+
+    /// <summary>
+    /// The subject, such as <c>CN=infra0</c>. If no certificate could be read, this and all other certificate fields are null.
+    /// </summary>
+    public string? Subject { get; init; }
+
+    /// <summary>The name of the issuer.</summary>
+    public string? Issuer { get; init; }
+
+    /// <summary>
+    /// The SHA-256 fingerprint of the CA that the certificate chains to, in lower-case hex; null if chain validation failed or no CA was
+    /// found.
+    /// </summary>
+    public string? CaSha256 { get; init; }
+
+    /// <summary>Serial number in lower-case hex.</summary>
+    public string? SerialNumber { get; init; }
+
+    /// <summary>The serial number of the corresponding certificate that the member presents over TLS; null if unknown.</summary>
+    public string? ServedSerialNumber { get; init; }
+
+    /// <summary>Start of validity, UTC.</summary>
+    public DateTimeOffset? NotBefore { get; init; }
+
+    /// <summary>End of validity, UTC.</summary>
+    public DateTimeOffset? NotAfter { get; init; }
+
+    /// <summary>
+    /// The number of full days until the certificate expires; negative if it has expired. Null if unknown; PowerShell treats null as less
+    /// than any number.
+    /// </summary>
+    public int? DaysLeft { get; init; }
+
+    /// <summary>The key algorithm; null if kubeadm does not support the algorithm.</summary>
+    public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
+
+    /// <summary>Subject alternative names in the certificate's order, DNS names and IP addresses.</summary>
+    public IReadOnlyList<string> SubjectAlternativeName { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+
+    /// <summary>Extended key usages: <c>serverAuth</c>, <c>clientAuth</c>, others by their object identifier.</summary>
+    public IReadOnlyList<string> ExtendedKeyUsage { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
+
+    /// <summary>SHA-256 fingerprint in lower-case hex.</summary>
+    public string? Sha256 { get; init; }
+
+    /// <summary>
+    /// The number of certificates in the file. An intermediate CA can follow a leaf certificate, and a new CA can follow an old CA.
+    /// </summary>
+    public int CertificateCount { get; init; }
+
+    /// <summary>Whether the private key matches the certificate; null if the key was not checked or the result is unknown.</summary>
+    public bool? HasMatchingKey { get; init; }
+
+    /// <summary>Owner and group of the file on its host, <c>root:root</c>.</summary>
+    public string? Owner { get; init; }
+
+    /// <summary>Mode of the file on its host in octal, <c>0644</c>.</summary>
+    public string? Mode { get; init; }
+
+    /// <summary>All problems with the certificate; empty if there are none.</summary>
+    public IReadOnlyList<EtcdCertificateFinding> Findings { get; init => field = IndexedList.Of(value); }
+        = IndexedList.Empty<EtcdCertificateFinding>();
+
+    /// <summary>The most severe finding.</summary>
+    public EtcdCertificateState State => Findings.Count == 0 ? EtcdCertificateState.Ok : Findings.Max(f => f.State);
+
+    /// <summary>
+    /// Error if the certificate does not work or expires within 7 days. Warning if it will stop working later or poses a risk.
+    /// </summary>
+    public EtcdCheckSeverity Severity => State switch
+    {
+        EtcdCertificateState.Ok => EtcdCheckSeverity.Passed,
+        >= EtcdCertificateState.SanMissing => EtcdCheckSeverity.Error,
+        _ => DaysLeft < CriticalDays ? EtcdCheckSeverity.Error : EtcdCheckSeverity.Warning,
+    };
+
+    /// <summary>Returns the path followed by the findings, or by the certificate name if there are no findings.</summary>
+    public override string ToString() => $"{Path}: {(Findings.Count == 0 ? Name : string.Join("; ", Findings))}";
+}

@@ -1,0 +1,20 @@
+namespace EtcdHa;
+
+/// <summary>A method of recovering a cluster, in order of increasing data loss.</summary>
+public enum EtcdRecoveryMethod
+{
+    /// <summary>Start the members' hosts, kubelets and etcd again. Their data is, or may be, intact.</summary>
+    Start,
+
+    /// <summary>Replace a member's data with a copy from the healthy members: <c>Repair-EtcdMember</c>.</summary>
+    Repair,
+
+    /// <summary>Re-create the cluster from the data of one surviving member: <c>Restore-EtcdCluster -FromMember</c>.</summary>
+    RestoreFromMember,
+
+    /// <summary>Re-create the cluster from a snapshot: <c>Restore-EtcdCluster -Snapshot</c>.</summary>
+    RestoreFromSnapshot,
+
+    /// <summary>No data is available to recover from.</summary>
+    None,
+}
