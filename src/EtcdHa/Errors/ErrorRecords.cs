@@ -22,6 +22,7 @@ internal static class ErrorRecords
             [EtcdError.PlanFileUnwritable] = ErrorCategory.WriteError,
             [EtcdError.SnapshotUnreadable] = ErrorCategory.ReadError,
             [EtcdError.SnapshotUnwritable] = ErrorCategory.WriteError,
+            [EtcdError.SnapshotRenameFailed] = ErrorCategory.WriteError,
             [EtcdError.PathNotFileSystem] = ErrorCategory.InvalidData,
             [EtcdError.PathNotFound] = ErrorCategory.ObjectNotFound,
             [EtcdError.RetentionPolicyRequired] = ErrorCategory.InvalidArgument,

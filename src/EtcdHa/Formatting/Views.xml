@@ -215,7 +215,7 @@
   </Table>
   <Table Type="EtcdCaProbe">
     <Column>Url</Column>
-    <Column Label="IsNewCa">IsTargetCa</Column>
+    <Column>IsTargetCa</Column>
     <Column>IsAccepted</Column>
   </Table>
   <Table Type="EtcdAlarm" Wrap="true">
@@ -263,7 +263,7 @@
     <Column>Voters</Column>
     <Column Label="Healthy">Serving</Column>
     <Column>Quorum</Column>
-    <Column Label="FaultTolerance">FaultTolerance</Column>
+    <Column>FaultTolerance</Column>
     <Column>Leader</Column>
     <Column As="Joined">Members</Column>
     <Column As="Joined" Optional="true">Problems</Column>
@@ -352,7 +352,7 @@
   </Table>
   <Table Type="EtcdSnapshot" Wrap="true">
     <Column Tone="true">Integrity</Column>
-    <Column Tone="true" Label="LiveCheck">HashCheck</Column>
+    <Column Tone="true">HashCheck</Column>
     <Column>Boot</Column>
     <Column Align="Right">Revision</Column>
     <Column As="Bytes" Align="Right">Length</Column>

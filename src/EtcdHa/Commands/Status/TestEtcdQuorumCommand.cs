@@ -5,8 +5,8 @@ namespace EtcdHa.Commands;
 /// <summary>Checks whether you can restart, stop, add or remove members without losing the quorum.</summary>
 /// <remarks>
 /// <para>Every command that disrupts a member runs this same check. Allow means that the step is safe now. Wait means that a condition that
-/// might be temporary blocks it. Deny means that it is not safe. Members that could not be queried do not count toward the quorum. The cmdlet
-/// changes nothing.</para>
+/// might be temporary blocks it. Deny means that it is not safe. Members that could not be queried do not count toward the quorum. The
+/// cmdlet changes nothing.</para>
 /// <para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, it evaluates each member
 /// separately. -Step Add needs no member.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
