@@ -59,6 +59,13 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             throw new EtcdTopologyException(EtcdError.KeyAlgorithmIsClusterWide, algorithm.KubeadmName()) { Subject = algorithm };
         }
 
+        if (request.Within >= Topology.CertificateValidity)
+        {
+            context.Events.Warning(
+                $"The topology's certificateValidityPeriod is only {Topology.CertificateValidity.TotalDays:0.#} days, which is not longer "
+                + "than -Within. The renewed certificates are due again immediately.");
+        }
+
         (_request, _desired) = (request, request.ApplyTo(Topology));
         _renewal = new(context.With(_desired)) { IsTopologyNew = request.ChangesTopology };
         _controlPlane = new(context.With(_desired), request.MembersOf(_desired)[0]);

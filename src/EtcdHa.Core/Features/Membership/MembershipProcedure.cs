@@ -118,7 +118,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
 
     private async Task VerifyAsync(ClusterMembership changed, EtcdMembershipStatus status, CancellationToken cancellationToken)
     {
-        if (status != EtcdMembershipStatus.Replaced)
+        if (status is not (EtcdMembershipStatus.Replaced or EtcdMembershipStatus.Renamed))
         {
             Context.Events.Warning(
                 "The API servers still use the old list of members. To update them, pipe the result into Update-EtcdExternalConfig.");

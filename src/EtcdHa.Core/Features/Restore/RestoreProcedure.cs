@@ -52,7 +52,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On(open.Except(empty), Stop),
                 Apply = token => Restore.StopSurvivorAsync(state, token),
             }.When(stopsSurvivor),
-            new("build-data", "Upload the snapshot, verify its checksum, and restore it beside the old data")
+            new("build-data", "Copy the data to the hosts, verify its checksum, and restore it beside the old data")
             {
                 Pending = Change.On(open, $"write the snapshot and the new data to {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),

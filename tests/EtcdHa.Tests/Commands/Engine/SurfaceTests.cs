@@ -135,6 +135,14 @@ public sealed class SurfaceTests : CommandTest
         (string[])["Install-EtcdKubeletService", "Copy-EtcdMemberFiles", "Install-EtcdImage", "Copy-EtcdClientFiles 10.0.0.10"],
         step => Run($"{WithoutSsh} | {step} -WhatIf"));
 
+    [Theory]
+    [InlineData("30d", true)]
+    [InlineData("3d", false)]
+    public void A_renewal_warns_if_new_certificates_would_already_be_due(string within, bool warns) => Assert.Equal(
+        warns,
+        Session.Invoke($"{WithoutSsh} -CertificateValidity 7d | Update-EtcdCertificate -Within {within} -WhatIf").Warnings
+            .Any(warning => warning.Contains("certificateValidityPeriod", StringComparison.Ordinal)));
+
     private EtcdBackup BackupAt(string name)
     {
         string path = Path.Combine(Folder.Path, name);
