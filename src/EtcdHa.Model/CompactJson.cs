@@ -41,7 +41,7 @@ internal static class CompactJson
         _ => value,
     };
 
-    // The outer object already names the topology and the staging folder.
+    // Converts a nested record. Its topology and staging folder are left out, because the outer object already names them.
     private static object? Nested(object record)
     {
         OrderedDictionary values = Values(

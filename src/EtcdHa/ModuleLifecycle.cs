@@ -19,7 +19,9 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
         Formatting.SessionTypes.Add();
     }
 
-    /// <summary>Called by PowerShell for every runspace that removes the module. What is loaded stays loaded.</summary>
+    /// <summary>
+    /// Called by PowerShell for every runspace that removes the module. Assemblies that are already loaded are not unloaded.
+    /// </summary>
     public void OnRemove(PSModuleInfo psModuleInfo) => AssemblyLoadContext.Default.Resolving -= ResolveCore;
 
     // Resolve only EtcdHa.Core for the default context. Other missing assemblies do not belong to this module.
@@ -36,7 +38,8 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
         private static readonly string Folder =
             Path.Combine(Path.GetDirectoryName(typeof(ModuleLifecycle).Assembly.Location)!, "Dependencies");
 
-        // A package also contains ReadyToRun builds of some dependencies, for the platform that it was built on.
+        // The folder with precompiled (ReadyToRun) dependencies for this platform. It exists only if the package was built on the same
+        // platform.
         private static readonly string Compiled =
             Path.Combine(Folder, $"net{Environment.Version.Major}-{RuntimeInformation.RuntimeIdentifier}");
 

@@ -20,21 +20,23 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>The run that makes the changes, as recorded in the hosts' locks and journals.</summary>
+    /// <summary>
+    /// The identity and log of the cmdlet execution that makes the changes, as recorded in the hosts' locks and journals.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The context is for an operation that only reads.</exception>
     public HostRun Run { get => field ?? throw new InvalidOperationException("This operation may not change a host."); init; }
 
     /// <summary>SSH access to hosts other than the members' hosts.</summary>
     public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }
 
-    /// <summary>The cluster guard that the command has passed; null if there is none.</summary>
+    /// <summary>The <see cref="ClusterGuard"/> whose safety checks the command has passed; null if no such checks have run.</summary>
     public ClusterGuard? Guard => Hosts.Guard as ClusterGuard;
 
     public StagingFolder Staging => new(StagingPath);
 
     public OperationLog Log => new(Events.Verbose, Events.Warning);
 
-    /// <summary>Returns a copy of this context with another topology of the same cluster.</summary>
+    /// <summary>Returns a copy of this context that uses a different topology object for the same cluster.</summary>
     public ClusterContext With(EtcdTopology topology) => this with { Topology = topology };
 
     /// <summary>Returns a copy of this context with other event callbacks.</summary>
@@ -76,7 +78,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         IEnumerable<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> work, CancellationToken cancellationToken)
         => ParallelHosts.ForEachHostAsync(members, Settings.ThrottleLimit, Events, work, cancellationToken);
 
-    /// <summary>Works on hosts in parallel, as <see cref="ForEachHostAsync"/> does, and then ends the step if one of them failed.</summary>
+    /// <summary>Works on hosts in parallel, as <see cref="ForEachHostAsync"/> does, and throws afterwards if any host failed.</summary>
     /// <exception cref="HostsFailedException">A host failed and was reported.</exception>
     public async Task OnHostsAsync(
         IEnumerable<EtcdMember> members, Func<EtcdMember, HostSession, CancellationToken, Task> work, CancellationToken cancellationToken)

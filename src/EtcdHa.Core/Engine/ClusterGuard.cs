@@ -23,7 +23,8 @@ internal sealed class ClusterGuard(
     int throttleLimit,
     TimeProvider clock) : IHostGuard
 {
-    // A command that takes its locks this soon has not waited for a confirmation, so a second inspection would find the same.
+    // How long an inspection of the hosts stays valid. A command that takes its locks within this time has not waited at a confirmation
+    // prompt, so the hosts are not inspected again.
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
@@ -68,8 +69,8 @@ internal sealed class ClusterGuard(
     }
 
     /// <summary>
-    /// Completes the bookkeeping of earlier runs: records the cluster ID, and removes the working files of a finished restore. Must not be
-    /// called with -WhatIf.
+    /// Does what earlier commands left undone: records the cluster ID in the topology, and removes the working files of a finished restore
+    /// from the hosts. Must not be called with -WhatIf.
     /// </summary>
     public async Task FinishBookkeepingAsync(HostRun run, CancellationToken cancellationToken)
     {
@@ -130,7 +131,8 @@ internal sealed class ClusterGuard(
             0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
             async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
 
-        // A restore does not resolve its topology against the staging folder, because it replaces the token.
+        // Read the staging folder's topology here, because Restore-EtcdCluster passes a topology that lacks the staged values: it replaces
+        // the initial-cluster-token.
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         EtcdTopology known = topology with
         {
@@ -163,7 +165,7 @@ internal sealed class ClusterGuard(
                       select KeyValuePair.Create((member.Name, name), certificate)).ToDictionary(),
         };
 
-        // An interrupted rename has staged the member's newest certificates under the new name.
+        // If a rename of the member was interrupted, its newest certificates are in the staging folder under the new name, so look there.
         EtcdMember StagedAs(EtcdMember member) => request.Operation is ClusterOperation.ChangeMember && request.IsTarget(member)
             && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
@@ -223,7 +225,8 @@ internal sealed class ClusterGuard(
             await using EtcdClusterClient health = newHealth();
             try
             {
-                // The name selects the client certificate in the staging folder.
+                // Borrow the name of the topology's first member, because the health check looks up its client certificate in the staging
+                // folder by member name.
                 EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
                 return (await health.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
             }
@@ -234,8 +237,9 @@ internal sealed class ClusterGuard(
         }
     }
 
-    // etcd creates its data directory before it has a quorum. Until then, the Raft log has one entry for each initial member, and nothing
-    // else has been applied. An unreadable database is assumed to hold committed data.
+    // Checks whether the cluster ever had a quorum. A data directory alone does not show that, because etcd creates it earlier. Before the
+    // first quorum, the database has revision 1 and at most one Raft entry per initial member. An unreadable database counts as having had
+    // a quorum.
     private async Task<bool> HasCommittedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         DataPosition?[] positions = await Task.WhenAll(facts.Members.Select(

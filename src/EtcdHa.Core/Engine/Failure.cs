@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Engine;
 
-/// <summary>One error of a run.</summary>
+/// <summary>One error that occurred while a cmdlet was working on a cluster.</summary>
 /// <param name="Member">The member whose host failed; null if the error does not concern a single member.</param>
 internal sealed record Failure(Exception Error, EtcdMember? Member = null)
 {
@@ -13,7 +13,10 @@ internal sealed record Failure(Exception Error, EtcdMember? Member = null)
         : new(EtcdOperationError.Unexpected, Message, "");
 }
 
-/// <summary>Ends a step after some hosts were reported to <see cref="RunEvents.HostFailed"/>. The runner catches this exception.</summary>
+/// <summary>
+/// Aborts the current <see cref="PhaseStep"/> after its failed hosts were reported to <see cref="RunEvents.HostFailed"/>.
+/// <see cref="Runner"/> catches this exception.
+/// </summary>
 internal sealed class HostsFailedException() : Exception("At least one host failed.");
 
 /// <summary>A procedure did not complete. The message has every error, what was changed, and the state of the cluster.</summary>

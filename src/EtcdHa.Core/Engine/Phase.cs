@@ -1,21 +1,26 @@
 namespace EtcdHa.Core.Engine;
 
-/// <summary>A check or an action. The step fails if it throws or reports a host to <see cref="RunEvents.HostFailed"/>.</summary>
+/// <summary>
+/// A check or an action that is part of a <see cref="Phase"/>. It fails if it throws or reports a host to
+/// <see cref="RunEvents.HostFailed"/>.
+/// </summary>
 internal delegate Task PhaseStep(CancellationToken cancellationToken);
 
-/// <summary>One step of a runbook, as it applies to the observed state.</summary>
+/// <summary>One stage of a <see cref="Procedure"/>, with its checks and the changes that the cluster's current state requires.</summary>
 /// <param name="Id">A stable name in lower case, such as <c>swap-data</c>. Plans, journals, results and tests use it.</param>
 /// <param name="Description">What the phase does, as one instruction without a period.</param>
 internal sealed record Phase(string Id, string Description)
 {
     /// <summary>
-    /// Checks that do not depend on earlier phases. The runner runs the preconditions of all phases before the first change. They must
-    /// change nothing, because -WhatIf runs them too.
+    /// The checks that do not depend on earlier phases. <see cref="Runner"/> runs these checks for all phases before the first change. The
+    /// checks must change nothing, because -WhatIf runs them too.
     /// </summary>
     public IReadOnlyList<PhaseStep> Preconditions { get; init; } = [];
 
-    /// <summary>The changes that <see cref="Apply"/> may make. The runner compares them between two observations, so they must not contain
-    /// a time or a random value.</summary>
+    /// <summary>
+    /// The changes that <see cref="Apply"/> may make. <see cref="Runner"/> plans twice and compares the two lists, so an entry must not
+    /// contain a time or a random value.
+    /// </summary>
     public IReadOnlyList<EtcdPhaseChange> Pending { get; init; } = [];
 
     /// <summary>
@@ -24,7 +29,8 @@ internal sealed record Phase(string Id, string Description)
     public PhaseStep? Apply { get; init; }
 
     /// <summary>
-    /// Checks the result, even if no change was pending. For a check that depends on earlier phases, use a phase that has only this step.
+    /// Verifies the outcome of this phase, even if no change was pending. A check that depends on earlier phases belongs in a phase that
+    /// sets only this property.
     /// </summary>
     public PhaseStep? Verify { get; init; }
 
@@ -35,8 +41,8 @@ internal sealed record Phase(string Id, string Description)
     public bool IsPointOfNoReturn { get; init; }
 
     /// <summary>
-    /// Whether the run continues after a host fails in this phase. The later phases then use the other hosts, and the run ends with the
-    /// failed host's error. A phase that cannot continue throws <see cref="HostsFailedException"/>.
+    /// Whether the procedure continues after a host fails in this phase. Later phases then skip the failed host, and its error is reported
+    /// at the end. To stop the procedure anyway, the phase throws <see cref="HostsFailedException"/>.
     /// </summary>
     public bool ContinuesWithoutFailedHosts { get; init; }
 
@@ -47,7 +53,8 @@ internal sealed record Phase(string Id, string Description)
     public bool IsAlwaysVerified { get; init; }
 
     /// <summary>
-    /// Whether the phase has a pending change or a verification. Other phases are left out of the plan, with their preconditions.
+    /// Whether the phase has a pending change or a verification. A phase that has neither is left out of the plan, and its preconditions
+    /// are not checked.
     /// </summary>
     public bool IsNeeded => Pending.Count > 0 || Verify is not null;
 

@@ -2,7 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>The phases of a procedure for one observed state.</summary>
+/// <summary>The phases that a <see cref="Procedure"/> must run, given the state in which it found the cluster.</summary>
 /// <param name="Summary">What the procedure will do, as one instruction without a period.</param>
 internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases)
 {
@@ -13,7 +13,8 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public string? Details { get; init; }
 
     /// <summary>
-    /// The errors of hosts that are left out. The phases run without these hosts, and the run then ends with these errors.
+    /// The errors of hosts that are excluded from the plan. The phases run on the remaining hosts, and these errors are reported at the
+    /// end.
     /// </summary>
     public IReadOnlyList<Failure> LeftOut { get; init; } = [];
 
@@ -21,8 +22,8 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public PhaseStep? Lock { get; init; }
 
     /// <summary>
-    /// Whether each host's lock and journal start only at its first change. Set this for a plan that was made without inspecting the hosts
-    /// and may change nothing. Such a run must leave no trace, so the runner locks and records nothing in advance.
+    /// Whether each host is locked, and its journal started, only when that host is first changed. Set this for a plan that was made
+    /// without inspecting the hosts: if such a plan changes nothing, it must leave no trace on the hosts.
     /// </summary>
     public bool LocksOnDemand { get; init; }
 
@@ -31,30 +32,34 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
 
-    /// <summary>The phases that run if there are no changes.</summary>
+    /// <summary>The phases whose verification runs even if the plan has no changes.</summary>
     public IReadOnlyList<Phase> AlwaysVerified => [.. Phases.Where(phase => phase.IsAlwaysVerified)];
 }
 
 /// <summary>
-/// An operation that changes a cluster. A procedure observes the cluster and lists phases; <see cref="Runner"/> does everything else. Each
-/// instance is used for one run.
+/// An operation that changes a cluster. A procedure inspects the cluster and lists the phases to run; <see cref="Runner"/> confirms, locks
+/// and runs them. Each instance is used only once.
 /// </summary>
 internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
 {
-    /// <summary>The topology for the result. A phase sets it once the cluster has changed to another topology.</summary>
+    /// <summary>
+    /// The topology that the cmdlet returns in its <see cref="EtcdOperation"/>. A phase that changes the cluster's members or settings
+    /// stores the updated topology here.
+    /// </summary>
     public EtcdTopology Topology { get; protected set; } = context.Topology;
 
     /// <summary>Whether the procedure needs to write the staging folder. If false, the folder may be missing or read-only.</summary>
     public virtual bool WritesStagingFolder => true;
 
     /// <summary>
-    /// Returns a final row for <see cref="EtcdOperation.Details"/>. The runner calls this method at the end, even after a failure.
+    /// Returns a last object to add to <see cref="EtcdOperation.Details"/>, or null. <see cref="Runner"/> calls this method at the end,
+    /// even after a failure.
     /// </summary>
     public virtual object? FinalDetail(EtcdRunOutcome outcome) => null;
 
     protected ClusterContext Context => context;
 
-    /// <summary>The quorum guard that all phases of the run share.</summary>
+    /// <summary>The quorum guard that all phases of this procedure share.</summary>
     protected QuorumGuard QuorumGuard { get; } = context.NewQuorumGuard();
 
     /// <summary>Observes the cluster and lists the phases. Changes nothing. The runner calls it twice: for the confirmation, and again

@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>A phase that has ended.</summary>
-/// <param name="Number">Its position in the plan, from 1.</param>
+/// <summary>The progress report for a procedure's phase that has just ended.</summary>
+/// <param name="Number">The position of the phase in the plan, from 1.</param>
 /// <param name="Count">The number of phases in the plan.</param>
 internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)
 {
@@ -47,7 +47,7 @@ internal static class ProcedureText
         }
         catch (EtcdSshException)
         {
-            // The SSH settings of this host are invalid. A phase that needs the host reports that.
+            // This host's SSH settings are invalid, so show its address instead. The error is reported later, when the host is needed.
             return $"{member} ({member.Address})";
         }
     }

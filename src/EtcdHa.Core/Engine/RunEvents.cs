@@ -17,17 +17,22 @@ internal record RunEvents
     /// <summary>Reports that a member's host failed. The other hosts continue.</summary>
     public Action<EtcdMember, Exception> HostFailed { get; init; } = (_, _) => { };
 
-    /// <summary>Reports that a cluster-wide check failed. The step continues. Outside the runner, this callback throws.</summary>
+    /// <summary>
+    /// Reports that a cluster-wide check failed. Under <see cref="Runner"/>, the callback records the error and returns; by default, it
+    /// throws the error.
+    /// </summary>
     public Action<Exception> Failed { get; init; } = ExceptionDispatchInfo.Throw;
 
     /// <summary>Reports a failure that must not stop the procedure, and that running the procedure again would not fix.</summary>
     public Action<Exception> Incomplete { get; init; } = ExceptionDispatchInfo.Throw;
 
-    /// <summary>Adds a row to <see cref="EtcdOperation.Details"/>.</summary>
+    /// <summary>Adds an object to <see cref="EtcdOperation.Details"/>, which the cmdlet returns.</summary>
     public Action<object> Detail { get; init; } = _ => { };
 
-    /// <summary>Asks the operator whether a running cluster may be disrupted, for a step whose plan was not confirmed as a whole. The
-    /// argument describes the disruption.</summary>
+    /// <summary>
+    /// Asks the operator whether a running cluster may be disrupted. Used by cmdlets that do not ask for confirmation of their whole plan.
+    /// The argument describes the disruption.
+    /// </summary>
     public Func<string, Task<bool>> ConfirmDisruption { get; init; } = _ => Task.FromResult(true);
 
     public Action<PhaseProgress> PhaseEnded { get; init; } = _ => { };

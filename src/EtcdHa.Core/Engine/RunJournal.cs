@@ -4,8 +4,9 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Locks the staging folder and all hosts of a run before the first change, and records each phase in the staging folder's journal before
-/// the phase runs. Each host has its own journal. An interrupted run that is found in any journal causes a warning.
+/// Locks the staging folder and the hosts before a command's first change, and records each phase in the staging folder's journal before
+/// the phase starts. Each host also has its own journal. If any journal shows that an earlier command was interrupted, a warning is
+/// written.
 /// </summary>
 internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposable
 {
@@ -14,7 +15,7 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
 
     private RunIdentity Identity => hostRun.Identity;
 
-    /// <summary>Locks the staging folder, then the hosts, and writes the start of the run.</summary>
+    /// <summary>Locks the staging folder, then the hosts, and records in the journal that the command has started.</summary>
     /// <param name="isRequired">False to continue without lock and journal if the staging folder is missing or not writable.</param>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>, <c>HostLocked</c>: nothing was changed.</exception>
     public async Task BeginAsync(string stagingPath, bool isRequired, PhaseStep lockHosts, CancellationToken cancellationToken)

@@ -4,8 +4,9 @@ using System.Globalization;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Runs a procedure: plan, check all preconditions, confirm, lock, plan and check again, then apply and verify one phase after another. The
-/// first phase that fails ends the run. Resuming needs no special code: a second run plans from the state that the first run left.
+/// Executes a <see cref="Procedure"/> in this order: plan, check preconditions, confirm, lock, plan and check again, then apply and verify
+/// each phase. Execution stops at the first phase that fails. Resuming needs no special code, because the next execution plans from the
+/// state that the failed one left.
 /// </summary>
 internal sealed class Runner
 {
@@ -23,7 +24,7 @@ internal sealed class Runner
     private Phase? _current;
     private bool _hasChanged;
 
-    // The number of failures that stop the run.
+    // The number of failures so far that are severe enough to stop the procedure.
     private int _stopping;
 
     private Runner(ClusterContext context)
@@ -48,7 +49,8 @@ internal sealed class Runner
     }
 
     /// <param name="create">Creates the procedure, with a context whose events go to the runner.</param>
-    /// <param name="confirm">Receives the text of the plan, unless there is nothing to change. Returns false to end the run.</param>
+    /// <param name="confirm">Receives the text of the plan, and returns false to cancel the procedure. It is not called if there is nothing
+    /// to change.</param>
     /// <returns>Null if the plan was not confirmed, as with -WhatIf.</returns>
     /// <exception cref="ProcedureFailedException">The run was refused, a phase failed, or a host was left out.</exception>
     public static async Task<EtcdOperation?> RunAsync(
@@ -85,7 +87,7 @@ internal sealed class Runner
             return AddLeftOut(shown) ? EtcdRunOutcome.Refused : null;
         }
 
-        // The hosts' journals record a failure unless the run reaches its end.
+        // Assume failure until the procedure completes, so that the hosts' journals record any early exit as a failure.
         _context.Run.HasFailed = true;
         using var journal = new RunJournal(_context.Run, _context.Clock);
         if (!await TryAsync(token => LockAsync(procedure, shown, journal, token), cancellationToken))
@@ -145,7 +147,8 @@ internal sealed class Runner
     private async Task<EtcdRunOutcome> RunLockedAsync(
         Procedure procedure, ProcedurePlan shown, RunJournal journal, CancellationToken cancellationToken)
     {
-        // The confirmation may have been open for a long time, and another run may have ended just before the locks were taken.
+        // Plan again now that the locks are held. The cluster may have changed while the confirmation prompt was open, or another command
+        // may have finished just before.
         if (await PlanAsync(procedure, cancellationToken) is not { } plan)
         {
             return EtcdRunOutcome.Refused;
@@ -202,7 +205,7 @@ internal sealed class Runner
         }
     }
 
-    // Returns false if the step had a failure that ends the run. Exceptions propagate only after Ctrl+C.
+    // Returns false if the check or action failed in a way that stops the procedure. Exceptions propagate only after Ctrl+C.
     private async Task<bool> TryAsync(PhaseStep? step, CancellationToken cancellationToken)
     {
         int before = _stopping;

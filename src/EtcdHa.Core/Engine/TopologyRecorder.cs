@@ -3,7 +3,9 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Records a decision or a fact in both copies of a topology: the operator's file and the one in the staging folder.</summary>
+/// <summary>
+/// Saves a value, such as the cluster ID, in both copies of a topology: the operator's file and the copy in the staging folder.
+/// </summary>
 internal static class TopologyRecorder
 {
     /// <summary>Applies one change to each copy that exists. Everything else in the copies stays as it is.</summary>
@@ -26,7 +28,9 @@ internal static class TopologyRecorder
         return change(topology);
     }
 
-    /// <summary>Records that the cluster has been bootstrapped. A copy that has a cluster ID already keeps it.</summary>
+    /// <summary>
+    /// Saves the ID of a newly bootstrapped cluster in both copies of the topology. An existing cluster ID is not overwritten.
+    /// </summary>
     /// <inheritdoc cref="Record"/>
     public static EtcdTopology RecordClusterId(EtcdTopology topology, string stagingPath, string clusterId, Action<string> warn)
         => Record(topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId }, warn);
@@ -49,7 +53,9 @@ internal static class TopologyRecorder
             : topology;
     }
 
-    /// <summary>Applies one change to the operator's file only, for a command that writes the staged copy itself.</summary>
+    /// <summary>
+    /// Applies one change only to the operator's topology file. Used by commands that write the staging folder's copy themselves.
+    /// </summary>
     /// <inheritdoc cref="Record" path="/param"/>
     public static void RecordInFile(EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
     {

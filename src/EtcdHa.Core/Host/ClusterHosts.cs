@@ -18,14 +18,16 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     private readonly ConcurrentDictionary<HostKey, EtcdMember> _redirects = new();
     private HostRun? _run;
 
-    /// <summary>The guard that the command has passed; null for a command that only reads.</summary>
+    /// <summary>The <see cref="IHostGuard"/> whose safety checks the command has passed; null for a command that only reads.</summary>
     public IHostGuard? Guard { get; set; }
 
     public ResolvedSshTarget TargetOf(EtcdMember member) => resolve(member);
 
     public string NameOf(EtcdMember member) => resolve(member).ToString();
 
-    /// <summary>Starts a run, which allows changes to the hosts. The first change to a host acquires that host's lock.</summary>
+    /// <summary>
+    /// Allows the given cmdlet execution to change the hosts from now on. The first change to a host acquires that host's lock.
+    /// </summary>
     public void Begin(HostRun run)
     {
         _run = run;
@@ -35,7 +37,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Marks the current run as failed, whichever caller started it. The hosts' journals record the failure.</summary>
+    /// <summary>Marks the current cmdlet execution as failed, so that the hosts' journals record the failure.</summary>
     public void Fail() => _run?.HasFailed = true;
 
     /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
@@ -55,8 +57,10 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Queries a host ahead of a command's own work; null if that fails. The next <see cref="OpenAsync"/> throws the error, so the
-    /// command reports it without a second timeout or a second failed login.</summary>
+    /// <summary>
+    /// Queries a host before the command starts its own work; returns null if the query fails. The error is saved and thrown by the next
+    /// <see cref="OpenAsync"/>, which avoids a second timeout or a second failed login.
+    /// </summary>
     public async Task<T?> InspectAsync<T>(EtcdMember member, HostQuery<T> query, CancellationToken cancellationToken)
         where T : class
     {
@@ -177,7 +181,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    // A member that is replaced on another host has two hosts during that run.
+    // Connections are keyed by more than the member name, because a member that moves to a replacement host has two hosts during the move.
     private sealed record HostKey(string Name, string Address, string? SshTarget)
     {
         public static HostKey Of(EtcdMember member) => new(member.Name, member.Address, member.SshTarget?.ToString());

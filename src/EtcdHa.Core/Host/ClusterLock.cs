@@ -2,8 +2,8 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Locks a cluster by locking all of its hosts or none, because the hosts are the only place that workstations share. Every run locks the
-/// first host in topology order before the others, so that lock decides between two simultaneous runs. A run never waits for a lock, so
+/// Locks a cluster by locking all of its hosts or none. The locks are on the hosts because workstations share nothing else. Every command
+/// locks the topology's first host first, so that lock decides between two simultaneous commands. A command never waits for a lock, so
 /// there is no deadlock.
 /// </summary>
 internal static class ClusterLock
@@ -11,7 +11,8 @@ internal static class ClusterLock
     /// <summary>
     /// Acquires the locks, which are held until the connections close. If one lock fails, the others are released immediately.
     /// </summary>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another run has locked a host. The error identifies that run.</exception>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another command has locked a host. The error identifies that
+    /// command.</exception>
     public static async Task AcquireAsync(ClusterHosts hosts, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         try
@@ -35,7 +36,8 @@ internal static class ClusterLock
 
     /// <summary>Acquires the locks of the reachable hosts.</summary>
     /// <returns>The number of locks acquired.</returns>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another run has locked a host. The error identifies that run.</exception>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another command has locked a host. The error identifies that
+    /// command.</exception>
     public static async Task<int> AcquireReachableAsync(
         ClusterHosts hosts, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {

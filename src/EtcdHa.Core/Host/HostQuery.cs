@@ -36,7 +36,10 @@ internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(S
     /// <summary>The output of each script, keyed by the script's text.</summary>
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Merges an earlier response into this one: its paths, its units, and its output for the given scripts.</summary>
+    /// <summary>
+    /// Returns this response with data added from an earlier response: the state of its paths and units, and the output of the given
+    /// scripts.
+    /// </summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
     {
         State = State with

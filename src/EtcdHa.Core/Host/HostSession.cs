@@ -32,7 +32,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     private HostLock Lock => _lock
         ?? throw new InvalidOperationException($"{HostName}: a read-only session tried to change the host.");
 
-    /// <param name="run">The run that changes the host; null for a read-only session.</param>
+    /// <param name="run">The cmdlet execution that may change the host; null for a read-only session.</param>
     /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: thrown before connecting.</exception>
     public static async Task<HostSession> OpenAsync(
@@ -51,7 +51,9 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         return session;
     }
 
-    /// <summary>Allows the session to change the host for a run. Calling this again with the same run keeps the existing lock.</summary>
+    /// <summary>
+    /// Allows the given cmdlet execution to change the host. A second call with the same argument keeps the existing lock.
+    /// </summary>
     public void Begin(HostRun run)
     {
         if (!ReferenceEquals(_run, run))
@@ -123,7 +125,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     }
 
     /// <summary>Acquires the host's lock now instead of at the first change. The lock is released when the session is disposed.</summary>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another run has locked the host.</exception>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: another command has locked the host.</exception>
     public Task AcquireLockAsync(CancellationToken cancellationToken)
         => RepeatAsync((_, _) => Lock.AcquireAsync(cancellationToken), cancellationToken);
 
@@ -131,7 +133,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     public Task ReleaseLockAsync() => _lock?.ReleaseAsync() ?? Task.CompletedTask;
 
     /// <summary>
-    /// Reports and cleans up an interrupted run that the last query found, for the case that this run has nothing to change.
+    /// Warns about an earlier, interrupted command that the last query found on the host, and removes its temporary files. Call this method
+    /// if the current command has nothing to change on the host.
     /// </summary>
     public Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
         => _lock is not null && _openRun is { Length: > 0 } ? _lock.CleanUpInterruptedRunAsync(_openRun, cancellationToken) : Task.CompletedTask;
@@ -176,7 +179,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         _lock?.RecordChangeCounter(answer);
         _openRun = answer.Value("open");
 
-        // Do not cache the scripts' output if a script may have failed, or if a name on the host looks like the separator line.
+        // Keep the output of each script for reuse only if it is reliable: no script may have failed, and the output must split into
+        // exactly one part per script.
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
         return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {

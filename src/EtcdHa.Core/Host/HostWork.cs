@@ -15,7 +15,7 @@ internal static class HostWork
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            // A cancellation that the caller did not request is an unconverted timeout.
+            // A cancellation that the caller did not request comes from an internal timeout, so report it as a timeout.
             failed(member, e is OperationCanceledException ? new TimeoutException(e.Message, e) : e);
             return false;
         }

@@ -24,18 +24,20 @@ internal interface IChangeHook
     Task EndedAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken);
 }
 
-/// <summary>The log, hook and options that a step uses.</summary>
+/// <summary>The log, hook and options for one installation step on a host, such as copying files or configuring the kubelet.</summary>
 internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
 {
     public TimeSpan KubeletTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether the kubelet will start an etcd whose health is awaited later. That wait verifies that the kubelet stays up.
+    /// Whether the caller will later wait for the etcd that this kubelet starts to become healthy. If so, no separate check that the
+    /// kubelet stays up is needed.
     /// </summary>
     public bool EtcdVerifiesKubelet { get; init; }
 
     /// <summary>
-    /// Called when a step has made its last change and only waits for the effect; null if the caller has no other work to start.
+    /// Called when the installation step has made its last change and is only waiting for it to take effect, so that the caller can start
+    /// other work; null if there is none.
     /// </summary>
     public Action? OnWaiting { get; init; }
 

@@ -1,6 +1,9 @@
 namespace EtcdHa.Core.Host;
 
-/// <summary>Applies what the cluster guard found to every connection of a command.</summary>
+/// <summary>
+/// Connects a command's SSH sessions to its safety checks: blocks hosts that belong to another cluster, and repeats the checks once the
+/// hosts are locked.
+/// </summary>
 internal interface IHostGuard
 {
     /// <summary>Returns the error for a host that belongs to another cluster; null for any other host.</summary>

@@ -14,8 +14,8 @@ internal enum OperationKind
 /// <summary>Records on the hosts that an operation has started, so that every workstation knows about it. A record is a file that holds
 /// the command which finishes the operation. A restore has its own record, <see cref="RestoreRecord"/>.</summary>
 /// <remarks>
-/// A host that is unreachable when the operation finishes keeps its record. Readers therefore trust a record only while the cluster is in
-/// the intermediate state.
+/// A host that is unreachable when the operation finishes keeps an outdated record. A record is therefore trusted only while the cluster's
+/// state also shows that the operation is unfinished.
 /// </remarks>
 internal static class OperationRecord
 {
@@ -31,7 +31,8 @@ internal static class OperationRecord
         answer => answer.Rows("unfinished", 2).ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => RemoteText.Sanitize(row[1])));
 
     /// <summary>
-    /// Returns the finishing commands that the members' hosts have recorded for one kind of operation. Skips unreachable hosts.
+    /// Returns the commands that would finish an interrupted operation of the given kind, as recorded on the members' hosts. Skips
+    /// unreachable hosts.
     /// </summary>
     public static async Task<IReadOnlyList<string>> FindAsync(
         ClusterHosts hosts, IEnumerable<EtcdMember> members, OperationKind kind, CancellationToken cancellationToken)
@@ -41,7 +42,7 @@ internal static class OperationRecord
         return [.. found.Select(records => records?.GetValueOrDefault(kind)).OfType<string>()];
     }
 
-    /// <summary>Writes the record on every connected host. The caller holds their locks.</summary>
+    /// <summary>Records on every connected host that the operation has started. The caller must hold the hosts' locks.</summary>
     public static Task BeginAsync(ClusterHosts hosts, OperationKind kind, string finishCommand, CancellationToken cancellationToken)
         => hosts.ChangeConnectedAsync(
             "record the start of the operation",
@@ -54,7 +55,7 @@ internal static class OperationRecord
             """.ReplaceLineEndings("\n"),
             cancellationToken);
 
-    /// <summary>Removes the record from every connected host. The caller holds their locks.</summary>
+    /// <summary>Removes the operation's record from every connected host. The caller must hold the hosts' locks.</summary>
     public static Task EndAsync(ClusterHosts hosts, OperationKind kind, CancellationToken cancellationToken)
         => hosts.ChangeConnectedAsync("record the end of the operation", $"rm -f {Folder}/{kind}\n", cancellationToken);
 }

@@ -1,7 +1,9 @@
 namespace EtcdHa.Core.Host;
 
-/// <summary>One wait for a state, with a timeout that starts when the poll is created. The state is always observed at least once, and
-/// the timeout never interrupts an observation.</summary>
+/// <summary>
+/// A polling loop with a timeout that starts when the object is created. The state is always checked at least once, and the timeout never
+/// interrupts a check.
+/// </summary>
 /// <param name="timeout">Zero observes once. <see cref="TimeSpan.MaxValue"/> waits until cancellation.</param>
 /// <param name="interval">The pause between two observations.</param>
 internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interval)

@@ -30,9 +30,9 @@ internal static class ClientCertificateFiles
     }
 
     /// <summary>
-    /// Reads the given files, and uses the staging folder's file for each path that is null. If the healthcheck client key was removed but
-    /// the CA key was kept, a temporary certificate is issued. The API server's client certificate is never substituted, because the caller
-    /// wants to test that certificate.
+    /// Reads the given files, and uses the staging folder's file for each path that is null. If the staging folder has the CA key but no
+    /// healthcheck client key, a temporary certificate is issued. The API server's client certificate is never substituted, because the
+    /// caller wants to test that certificate.
     /// </summary>
     /// <param name="caPath">The CA certificate; null for the CA in the staging folder.</param>
     /// <param name="certificatePath">The client certificate; null for the member's staged certificate.</param>

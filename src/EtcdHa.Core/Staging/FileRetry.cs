@@ -20,7 +20,8 @@ internal static class FileRetry
         }
         catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows() && File.Exists(target))
         {
-            // Unlike File.Move, this works while readers allow deletion. Without a backup name, a failure could lose the old file.
+            // Unlike File.Move, File.Replace works on a file that a reader has opened with FileShare.Delete. Pass a backup name, because a
+            // failure could otherwise lose the old file.
             string old = source + ".old.tmp";
             File.Replace(source, target, old, ignoreMetadataErrors: true);
             TryDelete(old);
@@ -42,7 +43,7 @@ internal static class FileRetry
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The file stays.
+            // Leave the temporary file behind.
         }
     }
 

@@ -4,8 +4,8 @@ using System.Text;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Creates hard links, the only method on Unix to give a finished file its name without overwriting another file. <c>File.Move</c> checks
-/// and renames in two steps, so one of two concurrent runs could overwrite the other's file.
+/// Creates hard links. On Unix, a hard link is the only way to give a finished file its name without overwriting an existing file.
+/// <c>File.Move</c> checks and renames in two steps, so two concurrent cmdlets could overwrite each other's file.
 /// </summary>
 internal static class HardLink
 {

@@ -9,7 +9,10 @@ internal sealed record JournalLine
     private static readonly JsonSerializerOptions Options =
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
-    /// <summary>The type of the line: <c>run</c>, <c>step</c>, <c>done</c>, <c>end</c> or <c>noted</c>.</summary>
+    /// <summary>
+    /// The type of the line: <c>run</c> (a cmdlet started), <c>step</c> (a plan step started), <c>done</c> (the step ended), <c>end</c>
+    /// (the cmdlet ended) or <c>noted</c> (an interruption was reported).
+    /// </summary>
     public required string Kind { get; init; }
 
     public required string RunId { get; init; }
@@ -26,12 +29,12 @@ internal sealed record JournalLine
     /// <summary>The step's number in the plan. Set only on lines about a step.</summary>
     public int? Number { get; init; }
 
-    /// <summary>The host that the step changes; null for the workstation.</summary>
+    /// <summary>The host that the plan step changes; null for the workstation.</summary>
     public string? Host { get; init; }
 
     public string? Action { get; init; }
 
-    /// <summary>The outcome of a step or run that has ended.</summary>
+    /// <summary>The outcome of a plan step, or of the whole cmdlet execution, that has ended.</summary>
     public string? Outcome { get; init; }
 
     public string Write() => JsonSerializer.Serialize(this, Options);

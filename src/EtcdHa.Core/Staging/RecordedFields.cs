@@ -1,6 +1,9 @@
 namespace EtcdHa.Core.Staging;
 
-/// <summary>The fields that commands record in the topology file and its staged copy. A topology in a variable may predate them.</summary>
+/// <summary>
+/// Updates a topology with the fields that cmdlets write to the topology file and the staging folder, such as the cluster ID. A
+/// <c>$topology</c> variable may have been loaded before those fields were written.
+/// </summary>
 internal static class RecordedFields
 {
     /// <summary>Returns the topology with all fields that commands have recorded in its file and in the staging folder.</summary>
@@ -8,7 +11,10 @@ internal static class RecordedFields
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
         => RecordedSettings.Apply(StagedTopology.Resolve(FromFile(topology, stagingPath), stagingPath), stagingPath);
 
-    /// <summary>Takes the recorded fields from the topology's file as it is now, if that file still describes the cluster.</summary>
+    /// <summary>
+    /// Returns the topology with the cluster ID, token and CA key host from its topology file, if that file still describes the same
+    /// cluster.
+    /// </summary>
     public static EtcdTopology FromFile(EtcdTopology topology, string stagingPath)
     {
         if (topology.Path is not { } path || TopologyStore.TryLoad(path) is not { } file || !StagedTopology.IsSameCluster(file, topology))
@@ -21,7 +27,8 @@ internal static class RecordedFields
             CaKeyHost = StagedTopology.WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
         };
 
-        // If the staged copy confirms the topology's cluster ID, the file is outdated because a command could not write it.
+        // Ignore the file's cluster ID if the staging folder has the same ID as the topology. In that case the file is outdated, because a
+        // cmdlet could not write to the file.
         if (file.ClusterId == topology.ClusterId
             || (topology.ClusterId is not null && TopologyStore.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId is { } id
                 && id == topology.ClusterId))

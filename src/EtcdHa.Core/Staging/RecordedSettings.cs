@@ -6,7 +6,10 @@ namespace EtcdHa.Core.Staging;
 /// so a <c>$topology</c> variable may be older than both.</summary>
 internal static class RecordedSettings
 {
-    /// <summary>Returns the topology with the settings from its file. Settings that the file lacks come from the staged copy.</summary>
+    /// <summary>
+    /// Returns the topology with the control plane hosts and backup schedule from its topology file. Settings that the file lacks come from
+    /// the copy in the staging folder.
+    /// </summary>
     /// <param name="stagingPath">The staging folder. It need not exist.</param>
     public static EtcdTopology Apply(EtcdTopology topology, string stagingPath)
     {

@@ -16,9 +16,9 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     /// Safe to call for several members concurrently.
     /// </summary>
     /// <remarks>
-    /// A key is written before its certificate. If a run is interrupted between the two, the next run issues the certificate for the
-    /// existing key (kubeadm stops with an error), so no key is lost or replaced unless requested. An interrupted replacement leaves an old
-    /// certificate next to a new key. The next run reports that mismatch and requires an explicit replacement.
+    /// A key is written before its certificate. If the cmdlet is interrupted between the two writes, the next call issues the certificate
+    /// for the existing key (kubeadm stops with an error), so no key is lost or replaced unless requested. An interrupted replacement
+    /// leaves an old certificate next to a new key. The next call reports that mismatch and requires an explicit replacement.
     /// </remarks>
     /// <returns>The set, with status Created if none of the four certificates existed, Unchanged if all were valid, and otherwise Updated.
     /// Each certificate also has its own status.</returns>
@@ -39,8 +39,8 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Lists the certificates that <see cref="EnsureAsync"/> would issue without replacement. Throws the same errors, except for keys that
-    /// were removed, because the hosts have those keys. Writes nothing.
+    /// Lists the missing certificates that <see cref="EnsureAsync"/> would issue, and writes nothing. Throws the same errors as that
+    /// method, but accepts keys that were removed from the staging folder, because the hosts still have those keys.
     /// </summary>
     /// <returns>kubeadm's base names, in kubeadm's order. <see cref="KubeadmCertificates.CaName"/> comes first if the member has no copy of
     /// the CA certificate.</returns>
@@ -163,7 +163,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             cancellationToken))).ConfigureAwait(false);
     }
 
-    // kubeadm signs certificates with names that the CA does not permit, but every TLS peer then rejects them.
+    // Rejects SANs that the CA's name constraints forbid. kubeadm would sign such a certificate, but every TLS peer would reject it.
     private void RequirePermitted(StagedCa.Pair ca, IEnumerable<Leaf> leaves)
     {
         if (CertificateChecks.NameConstraintViolation(ca.CertificatePem, leaves.Select(leaf => leaf.Profile)) is { } reason)
@@ -246,7 +246,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     {
         public bool IsValid => Pem is not null && Findings.Count == 0;
 
-        /// <summary>Whether an interrupted run left a usable key that has no certificate yet.</summary>
+        /// <summary>Whether an interrupted cmdlet left a usable key that has no certificate yet.</summary>
         public bool AwaitsCertificate => Pem is null && HasKey && Findings.Count == 0;
     }
 }

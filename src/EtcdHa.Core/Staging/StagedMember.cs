@@ -12,7 +12,7 @@ internal static class StagedMember
     /// <summary>Reads all files that are copied to a member's host.</summary>
     /// <param name="includeCaKey">Whether to include <c>etcd/ca.key</c>. Ignored for an external CA.</param>
     /// <param name="isPlanned">Whether to read only the <see cref="PlannedFiles"/>, which may exclude the keys.</param>
-    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: an earlier step was not run, or the keys were removed;
+    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file has not been generated yet, or the keys were removed;
     /// <c>StagingCaKeyMissing</c>: the CA key is requested but is not in the staging folder.</exception>
     public static (IReadOnlyList<StagedFile> Pki, string KubeadmConfig) Read(
         string stagingPath, EtcdMember member, bool includeCaKey, bool isPlanned = false)
@@ -40,7 +40,8 @@ internal static class StagedMember
     /// Reads and validates the API server's client files. The CA must be a valid CA. The certificate must be valid, be signed by that CA,
     /// allow client authentication, and match the key.
     /// </summary>
-    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: an earlier step was not run, or the keys were removed.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file has not been generated yet, or the keys were
+    /// removed.</exception>
     /// <exception cref="EtcdCertificateException"><c>ClientFilesInvalid</c>: etcd or the API server would reject the files.</exception>
     public static StagedClient ReadClient(string stagingPath, EtcdTopology topology, EtcdMember member, DateTimeOffset now)
     {

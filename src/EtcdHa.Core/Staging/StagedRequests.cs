@@ -14,8 +14,9 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     /// generated in parallel on the thread pool. Safe to call for several members concurrently.
     /// </summary>
     /// <remarks>
-    /// A valid key without a request is kept and gets a request. Such a key comes from an interrupted run, or belongs to a certificate that
-    /// is being renewed. When a key is replaced, its certificate is deleted, because the certificate no longer matches any key.
+    /// If a valid key exists without a request, the request is created for that key. Such a key comes from an interrupted cmdlet, or
+    /// belongs to a certificate that is being renewed. When a key is replaced, its certificate is deleted, because the certificate no
+    /// longer matches any key.
     /// </remarks>
     /// <returns>One request per leaf certificate, with status Created, Unchanged, or Updated if it replaced an earlier request.</returns>
     /// <exception cref="EtcdCertificateException"><c>CertificateRequestsInvalid</c>: existing files do not match the topology.</exception>
@@ -77,7 +78,8 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             _files.Delete(certificatePath);
         }
 
-        // A key that is kept is rewritten in kubeadm's format.
+        // If the request reuses the existing private key, allow overwriting the key file, because the same key is saved in kubeadm's
+        // format.
         bool keyKept = folder.ReadPublicKey(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);

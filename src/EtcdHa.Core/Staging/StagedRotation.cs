@@ -32,12 +32,15 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public string TargetPem => Certificate(_names.Coming);
     public string OutgoingPem => Certificate(_names.Leaving);
 
-    /// <summary>The most recently started phase, whether or not it completed; null if no rotation is in progress.</summary>
+    /// <summary>
+    /// The most recently started phase of the CA rotation, whether or not it completed; null if no rotation is in progress.
+    /// </summary>
     public EtcdCaRotationPhase? CurrentPhase
     {
         get
         {
-            // The new CA certificate marks a rotation in progress: it is written last and deleted first.
+            // A rotation is in progress only while new-ca.crt exists. That file is written last when a rotation starts, and deleted first
+            // when it ends.
             if (Certificate(New).Length == 0)
             {
                 return null;
@@ -58,12 +61,14 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public bool HasOldKey => _files.Exists(folder.CaPath(Old, ".key"));
 
     /// <summary>
-    /// Whether the final phase was ever started, even if it is now being rolled back. If so, a running process may trust only the new CA,
-    /// regardless of what its files now contain.
+    /// Whether the rotation ever started to remove the old CA from the hosts, even if the rotation is now being rolled back. If so, a
+    /// running process may trust only the new CA, regardless of what its CA file now contains.
     /// </summary>
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
 
-    /// <summary>Throws if the key of the target CA is missing, because the rotation could not sign certificates.</summary>
+    /// <summary>
+    /// Throws if the key of the CA that remains after the rotation is missing, because the rotation could not sign certificates.
+    /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>.</exception>
     public void RequireKey(EtcdTopology topology)
     {
@@ -90,8 +95,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
             folder.CaPath(Old, ".crt"),
             string.Concat(Pem.Certificates(current.CertificatePem).Select(der => Pem.Write(Pem.Certificate, der))));
 
-        // Only the serial number and the subject key identifier distinguish two CAs with the same name. Some kubeadm versions did not set
-        // them.
+        // Always give the new CA a random serial number and a subject key identifier, although some kubeadm versions do not. Only these
+        // fields distinguish the new CA from the old CA, which has the same name.
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         rules = rules with
         {
@@ -149,7 +154,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
 
     private string Certificate(string name) => _files.ReadText(folder.CaPath(name, ".crt")) ?? "";
 
-    // After a missing-key error, the operator puts the key at ca.key. Copy that key to the rotation file of the CA that it matches.
+    // Copies ca.key to old-ca.key or new-ca.key, whichever is missing and belongs to that key. An operator supplies a missing CA key as
+    // ca.key.
     private void AdoptCaKey()
     {
         if (folder.ReadPublicKey(folder.CaKeyPath) is not { } key)
@@ -166,7 +172,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    // If the source key is missing because it is stored externally, the destination key is deleted too.
+    // Copies a CA key file. If the source file is missing because the key is stored externally, deletes the destination file.
     private void Copy(string from, string to)
     {
         if (_files.Read(from) is not { } key)

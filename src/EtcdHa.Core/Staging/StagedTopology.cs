@@ -3,8 +3,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// The staged copy of the topology, <c>&lt;staging&gt;/topology.yaml</c>. The copy preserves a generated initial-cluster-token, so a script
-/// that re-creates its topology on every run still writes identical files.
+/// The staged copy of the topology, <c>&lt;staging&gt;/topology.yaml</c>. The copy preserves a generated initial-cluster-token, so a
+/// PowerShell script that re-creates its topology each time still writes identical files.
 /// </summary>
 internal static class StagedTopology
 {
@@ -28,7 +28,7 @@ internal static class StagedTopology
                     EtcdError.StagingClusterIdMismatch, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
         }
 
-        // The cluster ID depends on the token, so take both from the same copy.
+        // The cluster ID depends on the initial-cluster-token, so take both values from the same topology.
         string? clusterId = staged.ClusterId ?? (IsTokenPending(topology) ? topology.ClusterId : null);
         return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
             ? topology with { InitialClusterToken = token, ClusterId = clusterId }
@@ -67,7 +67,10 @@ internal static class StagedTopology
     public static EtcdTopology WithToken(EtcdTopology topology, Func<int, byte[]> randomBytes)
         => IsTokenPending(topology) ? topology with { InitialClusterToken = InitialClusterToken.New(randomBytes) } : topology;
 
-    /// <summary>Throws if the topology's token has not been generated yet. A token generated here would differ in the next run.</summary>
+    /// <summary>
+    /// Throws if the topology's initial-cluster-token has not been generated yet. Generating a token here would give a different token on
+    /// every call.
+    /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingTokenMissing</c>.</exception>
     public static void RequireToken(EtcdTopology topology)
     {
@@ -90,7 +93,8 @@ internal static class StagedTopology
         return folder.Files.ReadText(folder.TopologyPath) is { } text ? TopologyFile.Read(text, folder.TopologyPath) : null;
     }
 
-    // An existing token is written the same whether it was generated or given. A token that is yet to be generated differs from no token.
+    // Returns the topology as YAML. The text does not show whether an existing token was generated or given, but does distinguish "token
+    // still to be generated" from "no token".
     internal static string Text(EtcdTopology topology) => TopologyFile.Write(topology with { IsTokenGenerated = IsTokenPending(topology) });
 
     // Whether the topology requests a generated token that does not exist yet.

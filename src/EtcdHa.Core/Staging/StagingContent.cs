@@ -29,7 +29,7 @@ internal static class StagingContent
     /// <summary>
     /// Lists the staged CA certificate and the given members' certificates, skipping missing files. Reads no private key.
     /// </summary>
-    /// <param name="place">A template with the fields that all rows share.</param>
+    /// <param name="place">A template with the fields that all returned objects share.</param>
     public static IEnumerable<EtcdCertificateStatus> Certificates(
         EtcdCertificateStatus place, IEnumerable<EtcdMember> members, CertificateReview review)
     {

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Staging;
 /// <summary>
 /// Reads and writes files below a folder that holds private keys. Symbolic links are never followed, because a link could expose a key to
 /// other users or redirect a write to an unrelated file. Every file is created with its final mode and appears atomically, by a rename.
-/// Files are not synced to disk: after a power loss a file may be empty, which the next run reports.
+/// Files are not synced to disk: after a power loss a file may be empty, which the next cmdlet reports.
 /// </summary>
 /// <param name="root">The folder that contains all files.</param>
 /// <param name="isIgnoredByGit">Whether the folder gets a .gitignore before any file is written.</param>
@@ -19,12 +19,12 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     private const UnixFileMode NotOwner = (UnixFileMode)0x3F;
 
     /// <summary>
-    /// The share mode for reading files. A journal is read while a run writes it, and Windows permits that only if the reader also shares
-    /// write access.
+    /// The share mode for reading files. One cmdlet may read the journal while another writes it, and Windows permits that only if the
+    /// reader also shares write access.
     /// </summary>
     public const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
-    // Members are staged in parallel.
+    // Serializes the writing of .gitignore, because the files of several members are written in parallel.
     private static readonly object GitIgnoreLock = new();
 
     private string GitIgnorePath => Path.Combine(root, ".gitignore");

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Staging;
 /// </summary>
 internal sealed class StagingFolder
 {
-    /// <summary>The base name prefix for a staged CA that a refresh found to be no longer in use.</summary>
+    /// <summary>The base name prefix for a staged CA that <c>Import-EtcdCluster -Refresh</c> found to be no longer in use.</summary>
     public const string RetiredCa = "etcd/retired-ca-";
 
     private const string KubeadmConfigName = "kubeadmcfg.yaml";
@@ -45,7 +45,7 @@ internal sealed class StagingFolder
     public string CaKeyPath => CaPath(KubeadmCertificates.CaName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
 
-    /// <summary>The base names of the staged CAs that a refresh found to be no longer in use.</summary>
+    /// <summary>The base names of the staged CAs that <c>Import-EtcdCluster -Refresh</c> found to be no longer in use.</summary>
     public IEnumerable<string> RetiredCas => Files.Entries(Join(Path, $"{CertificatesName}/etcd"))
         .Select(file => "etcd/" + System.IO.Path.GetFileName(file).Split('.')[0])
         .Where(name => name.StartsWith(RetiredCa, StringComparison.Ordinal)).Distinct();
@@ -78,8 +78,8 @@ internal sealed class StagingFolder
         || Files.Folders(Path).Any(folder => CertificateFileNames().Any(name => File.Exists(Join(folder, name))));
 
     /// <summary>
-    /// Whether a topology file is this folder's staged copy, which has generated files next to it. The operator's own file may have the
-    /// same name, but has only a staging folder next to it, and no CA or member folder.
+    /// Whether a path is the staging folder's own copy of the topology. The operator's topology file may also be named topology.yaml, so
+    /// the folder must also contain the CA certificate or a member's kubeadm configuration.
     /// </summary>
     public bool IsTopology(string path, EtcdTopology topology) => path == TopologyPath
         && (File.Exists(CaCertificatePath) || topology.Members.Any(m => File.Exists(KubeadmConfigPath(m))));
@@ -173,7 +173,7 @@ internal sealed class StagingFolder
     /// writes. Also deletes the safety snapshots. Certificates and configurations are kept.
     /// </summary>
     /// <returns>The absolute paths of the deleted files.</returns>
-    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another run is using the folder.</exception>
+    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another cmdlet is using the folder.</exception>
     public IReadOnlyList<string> RemoveKeys(bool keepCaKey)
     {
         RefuseHostsFolder();
@@ -187,7 +187,7 @@ internal sealed class StagingFolder
     /// Deletes every file at a path that EtcdHa uses, and then the empty folders. EtcdHa does not track who wrote a file, so a kubeadm
     /// configuration or certificate that was added by hand is also deleted. Other files are kept and reported.
     /// </summary>
-    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another run is using the folder.</exception>
+    /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another cmdlet is using the folder.</exception>
     public StagingRemoval Remove()
     {
         RefuseHostsFolder();
@@ -266,7 +266,7 @@ internal sealed class StagingFolder
     private string TopFolderOf(string path)
         => Join(Path, System.IO.Path.GetRelativePath(Path, path).Split(System.IO.Path.DirectorySeparatorChar)[0]);
 
-    // The topology has already validated member names as RFC 1123 subdomains. Check again, so that path safety does not depend on that.
+    // Returns a member's folder. The member name is validated again, so that path safety does not depend on topology validation.
     private string MemberFolder(EtcdMember member)
         => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
             ? Join(Path, PortableName.Of(name))

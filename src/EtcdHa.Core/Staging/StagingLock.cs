@@ -15,7 +15,7 @@ internal sealed class StagingLock : IDisposable
 
     private StagingLock(FileStream file) => _file = file;
 
-    /// <summary>Whether the lock blocks other runs. False on file systems without file locks, such as many network shares.</summary>
+    /// <summary>Whether the lock blocks other cmdlets. False on file systems without file locks, such as many network shares.</summary>
     public bool IsExclusive => !CanOpen(_file.Name);
 
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another process holds the lock.</exception>

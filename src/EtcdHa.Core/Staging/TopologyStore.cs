@@ -19,8 +19,8 @@ internal static class TopologyStore
         return MapPaths(topology, file => file.StartsWith('~') ? file : Path.GetFullPath(file, folder)) with { Path = path };
     }
 
-    // The text for a file at that path. Paths inside the file's git repository, or else inside its folder, become relative and use
-    // slashes, so that the file works in a colleague's checkout on any operating system.
+    // Returns the YAML to save at the given path. Paths inside the file's git repository (without a repository, inside the file's folder)
+    // are written as relative paths with slashes, so that the file works in a colleague's checkout on any operating system.
     private static string TextAt(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path)!;
@@ -109,8 +109,8 @@ internal static class TopologyStore
             }
         }
 
-        // The default API version depends on the Kubernetes version. If the file sets the API version explicitly, an upgrade must update
-        // it.
+        // The writer omits kubeadmApiVersion if the value is the default for the Kubernetes version. If the file already sets the field,
+        // add the field anyway, so that an upgrade updates it.
         YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
             + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
@@ -158,7 +158,7 @@ internal static class TopologyStore
         }
     }
 
-    // An exported token is treated as explicitly set, even if it was generated.
+    // An exported initial-cluster-token is treated as explicitly set, even if it was generated.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

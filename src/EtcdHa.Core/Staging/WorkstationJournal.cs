@@ -33,7 +33,7 @@ internal sealed class WorkstationJournal : IDisposable
         return new WorkstationJournal(file);
     }
 
-    /// <summary>Returns the recorded runs, newest first. The list is empty if there is no journal.</summary>
+    /// <summary>Returns the cmdlet executions that the journal records, newest first. The list is empty if there is no journal.</summary>
     public static IReadOnlyList<EtcdRunJournal> Read(string stagingPath)
     {
         JournalLine[] lines = [.. Lines(stagingPath)];
@@ -41,7 +41,7 @@ internal sealed class WorkstationJournal : IDisposable
         EtcdRunJournal[] runs = [.. lines.GroupBy(l => l.RunId).Select(run => Run(stagingPath, [.. run])).OfType<EtcdRunJournal>()];
         Array.Reverse(runs);
 
-        // Only the newest run can be the one that holds the lock now.
+        // If the staging folder is locked, the newest unfinished cmdlet execution is still running, so do not report it as interrupted.
         if (isHeld && runs is [{ State: EtcdRunState.Interrupted } newest, ..])
         {
             runs[0] = newest with { State = EtcdRunState.Running };
@@ -50,7 +50,7 @@ internal sealed class WorkstationJournal : IDisposable
         return runs;
     }
 
-    /// <summary>Whether the interruption of a run has already been reported.</summary>
+    /// <summary>Whether the user has already been warned that the given cmdlet execution was interrupted.</summary>
     public static bool WasInterruptionReported(string stagingPath, string runId) => Lines(stagingPath).Any(l => l.Kind == "noted" && l.RunId == runId);
 
     /// <param name="wait">Whether to flush this line, and all earlier lines, to disk before returning.</param>

@@ -3,7 +3,8 @@ namespace EtcdHa;
 /// <summary>The status of the scheduled backups that the hosts of a cluster take.</summary>
 public sealed record EtcdBackupSchedule : ICompactJson
 {
-    // Allow two intervals: a backup can be late by the host's time slot and a random delay. A longer gap means that a backup was missed.
+    // The newest backup counts as recent for two intervals, because each host's timer has an offset and a random delay. A longer gap means
+    // that a backup was missed.
     private const int Periods = 2;
 
     /// <summary>The topology of the cluster. Binds to the next cmdlet in the pipeline.</summary>

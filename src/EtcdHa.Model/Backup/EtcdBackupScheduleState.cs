@@ -9,7 +9,7 @@ public enum EtcdBackupScheduleState
     /// <summary>A host could not be inspected.</summary>
     Unknown,
 
-    /// <summary>A host's last run failed.</summary>
+    /// <summary>The last backup attempt on a host failed.</summary>
     Failing,
 
     /// <summary>The newest backup is more than two intervals old, or no backup exists.</summary>

@@ -34,7 +34,7 @@ public record EtcdCertificate : ICompactJson
     /// <summary>SHA-256 fingerprint of the certificate in lower-case hex.</summary>
     public required string Sha256 { get; init; }
 
-    /// <summary>Whether the certificate was issued now or was already valid.</summary>
+    /// <summary>Whether the certificate was just issued, or a valid certificate already existed.</summary>
     public required EtcdChange Status { get; init; }
 
     /// <summary>Returns kubeadm's base name of the certificate.</summary>

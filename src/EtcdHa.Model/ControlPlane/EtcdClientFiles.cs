@@ -30,13 +30,13 @@ public sealed record EtcdClientFiles : ICompactJson
     /// <summary>When the client certificate expires.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>The combined result of all steps.</summary>
+    /// <summary>The combined result of all <see cref="Steps"/>.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>All steps, in the order in which they ran.</summary>
+    /// <summary>The individual actions on the host, such as writing a file, in the order in which they ran.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>How many steps changed something.</summary>
+    /// <summary>How many of the <see cref="Steps"/> changed something on the host.</summary>
     public int Changed => Steps.Count(s => s.Change != EtcdChange.Unchanged);
 
     /// <summary>The time from connecting to the host until its last response.</summary>

@@ -24,7 +24,7 @@ public sealed record EtcdExternalConfig : ICompactJson
     /// <summary>The certificate's key on the control-plane host.</summary>
     public required string KeyFile { get; init; }
 
-    /// <summary>The document's text.</summary>
+    /// <summary>The generated kubeadm configuration as text.</summary>
     public required string Content { get; init; }
 
     /// <summary>Whether the file was written or was already up to date; null if no file was requested.</summary>

@@ -24,10 +24,10 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     /// <summary>The endpoints after the update.</summary>
     public required IReadOnlyList<string> Endpoints { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The combined result of all steps.</summary>
+    /// <summary>The combined result of all <see cref="Steps"/>.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>All steps, in the order in which they ran.</summary>
+    /// <summary>The individual actions of the update, such as writing a file, in the order in which they ran.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
     /// <summary>The time from connecting to the host until its last response.</summary>

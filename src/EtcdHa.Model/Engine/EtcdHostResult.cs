@@ -3,16 +3,18 @@ namespace EtcdHa;
 /// <summary>The result of changing the host of one member.</summary>
 public abstract record EtcdHostResult : EtcdMemberResult
 {
-    /// <summary>The SSH target the step used.</summary>
+    /// <summary>The SSH target of the member's host.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>The combined result of all steps; <see cref="EtcdChange.Unchanged"/> if no step changed anything.</summary>
+    /// <summary>
+    /// The combined result of all <see cref="Steps"/>; <see cref="EtcdChange.Unchanged"/> if nothing on the host changed.
+    /// </summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>All steps, in the order in which they ran.</summary>
+    /// <summary>The individual actions on the host, such as writing a file, in the order in which they ran.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>How many steps changed something.</summary>
+    /// <summary>How many of the <see cref="Steps"/> changed something on the host.</summary>
     public int Changed => Steps.Count(s => s.Change != EtcdChange.Unchanged);
 
     /// <summary>The time from connecting to the host until its last response.</summary>

@@ -12,6 +12,6 @@ public abstract record EtcdMemberResult : ICompactJson
     /// <summary>The member this result is about.</summary>
     public required EtcdMember Member { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Null if the step needs no staging folder.</summary>
+    /// <summary>The absolute path of the staging folder on the workstation. Null if the cmdlet needs no staging folder.</summary>
     public string? StagingPath { get; init; }
 }

@@ -6,29 +6,30 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdOperation : ICompactJson
 {
-    /// <summary>Identifies the run in the journals (Get-EtcdRunJournal).</summary>
+    /// <summary>Identifies this execution of the cmdlet in the journals (Get-EtcdRunJournal).</summary>
     public required string RunId { get; init; }
 
     /// <summary>The cmdlet that ran.</summary>
     public required string Command { get; init; }
 
-    /// <summary>The topology after the run. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>The topology after the command. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdTopology Topology { get; init; }
 
     /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>The outcome of the run. Partial means that the run finished, but skipped a host or had another error.</summary>
+    /// <summary>The outcome of the command. Partial means that the command finished, but skipped a host or had another error.</summary>
     public required EtcdRunOutcome Outcome { get; init; }
 
-    /// <summary>The phases of the plan, in order. Empty if there was nothing to do, or if the run was refused before it had a
-    /// plan.</summary>
+    /// <summary>
+    /// The phases of the command's plan, in order. Empty if there was nothing to do, or if the command was refused before it had a plan.
+    /// </summary>
     public required IReadOnlyList<EtcdPhase> Phases { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>What the phases reported, in order. The help of each cmdlet names the types.</summary>
+    /// <summary>The result objects that the command produced, in order. The help of each cmdlet names their types.</summary>
     public required IReadOnlyList<object> Details { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>Every error of the run. The first one is the cause.</summary>
+    /// <summary>Every error that the command reported. The first error is the cause of the failure.</summary>
     public required IReadOnlyList<EtcdOperationError> Errors { get; init => field = IndexedList.Of(value); }
 
     /// <summary>The cluster as it was observed after a failure. Null after other outcomes, and if etcd could not be queried.</summary>

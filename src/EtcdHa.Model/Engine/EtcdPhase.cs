@@ -37,7 +37,7 @@ public sealed record EtcdPhaseChange(string Target, string Action) : ICompactJso
 /// <summary>The outcome of an <see cref="EtcdPhase"/>.</summary>
 public enum EtcdPhaseOutcome
 {
-    /// <summary>The run ended before this phase.</summary>
+    /// <summary>The command ended before it reached this phase.</summary>
     NotStarted,
 
     /// <summary>The changes were made and verified.</summary>

@@ -18,7 +18,7 @@ public sealed record EtcdPlanHost : ICompactJson
     /// <summary>The version that <c>kubelet --version</c> reports; null if unknown.</summary>
     public string? KubeletVersion { get; init; }
 
-    /// <summary>The generation of the kubeadm guide that the kubelet's files follow.</summary>
+    /// <summary>The kubelet configuration format for this host: command-line flags or a KubeletConfiguration file.</summary>
     public EtcdKubeletGeneration Generation { get; init; }
 
     /// <summary>The container runtime; null when none was found.</summary>

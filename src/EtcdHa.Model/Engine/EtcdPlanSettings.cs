@@ -1,6 +1,8 @@
 namespace EtcdHa;
 
-/// <summary>The options that a plan was created with, in addition to the topology. The run uses the same options.</summary>
+/// <summary>
+/// The options that a plan was created with, in addition to the topology. The same options apply when the plan is executed.
+/// </summary>
 public sealed record EtcdPlanSettings : ICompactJson
 {
     /// <summary>How to handle data left by a previous member.</summary>

@@ -4,8 +4,8 @@ namespace EtcdHa;
 public sealed record EtcdPlanState : ICompactJson
 {
     /// <summary>
-    /// The SHA-256 of a file's content in lower-case hex. Null for directories and units, and for a certificate or key that the run has yet
-    /// to generate.
+    /// The SHA-256 of a file's content in lower-case hex. Null for directories and systemd units, and for a certificate or key that is
+    /// generated only when the plan is executed.
     /// </summary>
     public string? Sha256 { get; init; }
 

@@ -6,7 +6,7 @@ public sealed record EtcdPlanStep : ICompactJson
     /// <summary>The position of the step in the plan, starting at 1.</summary>
     public required int Number { get; init; }
 
-    /// <summary>The phase that the step belongs to.</summary>
+    /// <summary>The part of the installation that the step belongs to, such as the kubelet or the static pod.</summary>
     public required EtcdPlanPhase Phase { get; init; }
 
     /// <summary>The member that the step applies to; null for cluster-wide items such as the CA.</summary>
@@ -18,7 +18,7 @@ public sealed record EtcdPlanStep : ICompactJson
     /// <summary>A description of the action, such as <c>Place file</c>, <c>Create directory</c> or <c>Restart unit</c>.</summary>
     public required string Action { get; init; }
 
-    /// <summary>The path or unit.</summary>
+    /// <summary>The path or systemd unit that the step changes.</summary>
     public required string Target { get; init; }
 
     /// <summary><see cref="EtcdChange.Created"/>, <see cref="EtcdChange.Updated"/> or <see cref="EtcdChange.Restarted"/>.</summary>
@@ -27,10 +27,10 @@ public sealed record EtcdPlanStep : ICompactJson
     /// <summary>Why the change is needed, such as <c>absent</c> or <c>content differs</c>.</summary>
     public required string Reason { get; init; }
 
-    /// <summary>The current state of the target; null if the target does not exist.</summary>
+    /// <summary>The current state of the path or systemd unit; null if it does not exist.</summary>
     public EtcdPlanState? Before { get; init; }
 
-    /// <summary>The state of the target after the step.</summary>
+    /// <summary>The state of the path or systemd unit after the step.</summary>
     public required EtcdPlanState After { get; init; }
 
     /// <summary>The systemd unit that the step restarts; null if none.</summary>

@@ -3,13 +3,13 @@ namespace EtcdHa;
 /// <summary>The outcome of a plan step.</summary>
 public enum EtcdPlanStepOutcome
 {
-    /// <summary>This run completed the step.</summary>
+    /// <summary>This execution of the plan completed the step.</summary>
     Done,
 
-    /// <summary>An earlier run of the same plan already completed the step.</summary>
+    /// <summary>An earlier execution of the same plan already completed the step.</summary>
     AlreadyDone,
 
-    /// <summary>The step was not started, because a step that it depends on failed or the run was stopped.</summary>
+    /// <summary>The step was not started, because a step that it depends on failed or the command was stopped.</summary>
     Skipped,
 
     /// <summary>The step failed, or was in progress when another failure occurred.</summary>

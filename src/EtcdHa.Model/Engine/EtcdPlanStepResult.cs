@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>A plan step and its outcome.</summary>
 public sealed record EtcdPlanStepResult : ICompactJson
 {
-    /// <summary>The ID of the run.</summary>
+    /// <summary>The ID of the cmdlet execution that ran the plan.</summary>
     public required string RunId { get; init; }
 
     /// <summary>The topology, including its initial-cluster-token. Binds to the next cmdlet in the pipeline.</summary>
@@ -12,7 +12,7 @@ public sealed record EtcdPlanStepResult : ICompactJson
     /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>The step.</summary>
+    /// <summary>The plan step that this result describes.</summary>
     public required EtcdPlanStep Step { get; init; }
 
     /// <summary>The outcome of the step.</summary>
@@ -21,11 +21,11 @@ public sealed record EtcdPlanStepResult : ICompactJson
     /// <summary>When the step started, in UTC; null if it did not start.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>How long the step took. The files of one phase on one host are written together and report the same duration.</summary>
+    /// <summary>How long the step took. Files that are written to a host in one batch report the same duration.</summary>
     public TimeSpan Duration { get; init; }
 
     /// <summary>
-    /// The SHA-256 of the written file in lower-case hex, even if the run generated the file; null if the step wrote no file.
+    /// The SHA-256 of the written file in lower-case hex, also for a newly generated key or certificate; null if the step wrote no file.
     /// </summary>
     public string? Sha256 { get; init; }
 

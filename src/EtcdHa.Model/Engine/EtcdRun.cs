@@ -5,7 +5,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdRun : ICompactJson
 {
-    /// <summary>Identifies the run: 32 hexadecimal digits.</summary>
+    /// <summary>Identifies this execution of the plan: 32 hexadecimal digits.</summary>
     public required string RunId { get; init; }
 
     /// <summary>The topology, including its initial-cluster-token. Binds to the next cmdlet in the pipeline.</summary>
@@ -17,26 +17,26 @@ public sealed record EtcdRun : ICompactJson
     /// <summary>The plan that was run.</summary>
     public required EtcdPlan Plan { get; init; }
 
-    /// <summary>When the run started, in UTC.</summary>
+    /// <summary>When the execution of the plan started, in UTC.</summary>
     public required DateTimeOffset StartedAt { get; init; }
 
-    /// <summary>When the run finished, in UTC; null while it is in progress.</summary>
+    /// <summary>When the execution of the plan finished, in UTC; null while it is in progress.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>The outcome of the run.</summary>
+    /// <summary>The outcome of executing the plan.</summary>
     public EtcdRunOutcome Outcome { get; init; }
 
-    /// <summary>Why the run did not complete; empty if it completed.</summary>
+    /// <summary>Why the plan was not completed; empty if it was.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>Every step of the plan with its outcome, in plan order.</summary>
     public IReadOnlyList<EtcdPlanStepResult> Steps { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdPlanStepResult>();
 
-    /// <summary>The results of checking every member's files after the run; empty if the check was not requested.</summary>
+    /// <summary>The results of checking every member's files after the plan was executed; empty if the check was not requested.</summary>
     public IReadOnlyList<EtcdFileCheck> Files { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdFileCheck>();
 
-    /// <summary>The health of every endpoint after the run; empty if the check was not requested.</summary>
+    /// <summary>The health of every endpoint after the plan was executed; empty if the check was not requested.</summary>
     public IReadOnlyList<EtcdEndpointHealth> Health { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdEndpointHealth>();
 
@@ -49,7 +49,7 @@ public sealed record EtcdRun : ICompactJson
     /// <summary>The cmdlet that ran the plan, followed by -AllowQuorumLoss if that switch was used.</summary>
     public string Command { get; init; } = "";
 
-    /// <summary>How long the run took; zero while it is in progress.</summary>
+    /// <summary>How long the execution of the plan took; zero while it is in progress.</summary>
     public TimeSpan Duration => EndedAt is { } end ? end - StartedAt : TimeSpan.Zero;
 
     /// <summary>Returns the outcome and the plan summary, such as <c>Completed: Plan: …</c>.</summary>

@@ -1,12 +1,12 @@
 namespace EtcdHa;
 
-/// <summary>A step of a run.</summary>
+/// <summary>One action of a cmdlet on a host, as recorded in a journal.</summary>
 public sealed record EtcdRunJournalStep : ICompactJson
 {
-    /// <summary>A description of the step.</summary>
+    /// <summary>A description of the action, such as <c>place files</c>.</summary>
     public required string Action { get; init; }
 
-    /// <summary>The host name that the run used.</summary>
+    /// <summary>The name under which the cmdlet connected to the host.</summary>
     public required string HostName { get; init; }
 
     /// <summary>When the step started, according to the clock of the machine that has the journal.</summary>

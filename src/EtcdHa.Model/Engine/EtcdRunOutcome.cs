@@ -1,9 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>The outcome of a run.</summary>
+/// <summary>The outcome of one execution of a cmdlet that changes a cluster.</summary>
 public enum EtcdRunOutcome
 {
-    /// <summary>The run is still in progress.</summary>
+    /// <summary>The command is still in progress.</summary>
     Running,
 
     /// <summary>Everything was already in the desired state.</summary>
@@ -15,10 +15,10 @@ public enum EtcdRunOutcome
     /// <summary>Only some hosts were completed. Running the command again continues with the remaining hosts.</summary>
     Partial,
 
-    /// <summary>The run failed. Its phases or steps show what was changed.</summary>
+    /// <summary>The command failed. The phases or steps in its result show what was changed.</summary>
     Failed,
 
-    /// <summary>The run was stopped at a safe point. Running the command again resumes from that point.</summary>
+    /// <summary>The command was stopped at a safe point. Running it again resumes from that point.</summary>
     Stopped,
 
     /// <summary>A check failed before the first change. Nothing was changed.</summary>

@@ -1,20 +1,20 @@
 namespace EtcdHa;
 
-/// <summary>The current or final state of a run.</summary>
+/// <summary>The current or final state of one execution of a cmdlet, according to its journal.</summary>
 public enum EtcdRunState
 {
-    /// <summary>The run holds the lock and has sent a recent heartbeat.</summary>
+    /// <summary>The command holds its lock and has recently renewed it.</summary>
     Running,
 
-    /// <summary>The run finished, and every step that it started succeeded.</summary>
+    /// <summary>The command finished, and every action that it started succeeded.</summary>
     Completed,
 
-    /// <summary>The run exited after a failed step, or between steps before its work was complete.</summary>
+    /// <summary>The command exited after a failed action, or between actions before its work was complete.</summary>
     Failed,
 
-    /// <summary>The run was cancelled during a step, for example with Ctrl+C, and exited cleanly.</summary>
+    /// <summary>The command was cancelled during an action, for example with Ctrl+C, and exited cleanly.</summary>
     Stopped,
 
-    /// <summary>The run never finished, because the workstation failed, the connection was lost, or the host restarted.</summary>
+    /// <summary>The command never finished, because the workstation failed, the connection was lost, or the host restarted.</summary>
     Interrupted,
 }

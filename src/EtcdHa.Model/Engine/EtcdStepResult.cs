@@ -6,7 +6,7 @@ public sealed record EtcdStepResult : ICompactJson
     /// <summary>A description of the action, such as <c>Place file</c>, <c>Create directory</c> or <c>Restart unit</c>.</summary>
     public required string Action { get; init; }
 
-    /// <summary>The path or unit.</summary>
+    /// <summary>The path or systemd unit that the action applies to.</summary>
     public required string Target { get; init; }
 
     /// <summary>The change that was made.</summary>

@@ -31,7 +31,7 @@ public sealed class EtcdCertificateException(Exception? cause, EtcdError errorId
     public EtcdCertificateException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>The staging folder on the workstation does not meet the requirements of a step.</summary>
+/// <summary>The staging folder or another file on the workstation is missing, inaccessible or unusable.</summary>
 public sealed class EtcdStagingException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
@@ -94,14 +94,14 @@ public sealed class EtcdHostException(Exception? cause, EtcdError errorId, param
     public EtcdHostException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 }
 
-/// <summary>Another run holds the lock on the host or staging folder, or has taken over this run's lock.</summary>
+/// <summary>Another EtcdHa command holds the lock on the host or staging folder, or has taken over this command's lock.</summary>
 public sealed class EtcdLockException(Exception? cause, EtcdError errorId, params object?[] arguments)
     : EtcdHaException(cause, errorId, arguments)
 {
     /// <summary>Creates an error without an inner exception.</summary>
     public EtcdLockException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 
-    /// <summary>The run that holds the lock; null if the lock is no longer held.</summary>
+    /// <summary>The journal entry of the command that holds the lock; null if the lock is no longer held.</summary>
     public EtcdRunJournal? Holder { get; init; }
 }
 

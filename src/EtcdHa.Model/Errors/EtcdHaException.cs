@@ -30,8 +30,10 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     /// </summary>
     public object? Subject { get; init; } = arguments.FirstOrDefault();
 
-    /// <summary>The result of the run that this error ended, with its phases and all its errors. Null for an error outside such a
-    /// run.</summary>
+    /// <summary>
+    /// The result of the cluster-changing command that failed with this error, including its phases and all its errors. Null if the error
+    /// occurred outside such a command.
+    /// </summary>
     public EtcdOperation? Operation { get; set; }
 
     private static string Format(string key, object?[] arguments)

@@ -9,7 +9,7 @@ public sealed record EtcdDifference : EtcdMemberResult
     /// <summary>The kind of difference.</summary>
     public required EtcdDifferenceKind Kind { get; init; }
 
-    /// <summary>The path, unit, flag or member.</summary>
+    /// <summary>The path, systemd unit, etcd flag or member that differs.</summary>
     public required string Target { get; init; }
 
     /// <summary>A description of the state that the topology requires.</summary>

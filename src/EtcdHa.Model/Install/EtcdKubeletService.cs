@@ -6,7 +6,9 @@ public sealed record EtcdKubeletService : EtcdHostResult
     /// <summary>The systemd drop-in that starts the kubelet.</summary>
     public required string DropInPath { get; init; }
 
-    /// <summary>The KubeletConfiguration file the drop-in points to; null for a generation that has flags only.</summary>
+    /// <summary>
+    /// The KubeletConfiguration file that the drop-in points to; null if the kubelet is configured with command-line flags only.
+    /// </summary>
     public required string? ConfigPath { get; init; }
 
     /// <summary>The folder of manifests the kubelet watches.</summary>
@@ -15,7 +17,7 @@ public sealed record EtcdKubeletService : EtcdHostResult
     /// <summary>The version that <c>kubelet --version</c> reports, such as <c>v1.33.13</c>; null if unknown.</summary>
     public string? KubeletVersion { get; init; }
 
-    /// <summary>The generation of the kubeadm guide that the kubelet's files follow.</summary>
+    /// <summary>The kubelet configuration format on the host: command-line flags or a KubeletConfiguration file.</summary>
     public EtcdKubeletGeneration Generation { get; init; }
 
     /// <summary>The container runtime that listens on the endpoint; null if none was found.</summary>

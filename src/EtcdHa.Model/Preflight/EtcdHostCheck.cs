@@ -35,7 +35,7 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     /// <summary>Whether installing the cluster fixes the finding by replacing files that differ from the desired state.</summary>
     public bool IsFixedByInstall { get; init; }
 
-    /// <summary>The ID of the error that a later step would fail with, as documented in about_EtcdHa_Errors; null if none.</summary>
+    /// <summary>The ID of the error that the installation would fail with, as documented in about_EtcdHa_Errors; null if none.</summary>
     public string? ErrorId { get; init; }
 
     /// <summary>Returns the severity, member name, check and finding.</summary>

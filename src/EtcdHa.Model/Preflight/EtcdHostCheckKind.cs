@@ -87,6 +87,8 @@ public enum EtcdHostCheckKind
     /// <summary>The manifest folder has no other files. The kubelet runs every manifest in the folder.</summary>
     ManifestFolder,
 
-    /// <summary>Not a check: one row that stands for all checks that passed on a host. Its value is their number.</summary>
+    /// <summary>
+    /// Not a check: a single result that replaces all checks that passed on a host. Its Value is the number of those checks.
+    /// </summary>
     Summary,
 }

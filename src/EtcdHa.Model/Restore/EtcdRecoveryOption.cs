@@ -3,10 +3,10 @@ namespace EtcdHa;
 /// <summary>One option for recovering a cluster, with the data loss that it causes.</summary>
 public sealed record EtcdRecoveryOption : ICompactJson
 {
-    /// <summary>The position in the list of options, starting at 1. Null for a source that cannot be used.</summary>
+    /// <summary>The position in the list of options, starting at 1. Null if the member's data or the snapshot cannot be used.</summary>
     public int? Number { get; init; }
 
-    /// <summary>What to do, as an instruction. Empty for a source that cannot be used.</summary>
+    /// <summary>What to do, as an instruction. Empty if the member's data or the snapshot cannot be used.</summary>
     public string Description { get; init; } = "";
 
     /// <summary>The topology of the cluster.</summary>

@@ -5,7 +5,9 @@ namespace EtcdHa;
 /// </summary>
 public enum EtcdKubeletGeneration
 {
-    /// <summary>Selects the generation from the kubelet version on the host. Results never have this value.</summary>
+    /// <summary>
+    /// Selects the configuration format from the kubelet version on the host. Cmdlet output shows the selected format, never Auto.
+    /// </summary>
     Auto,
 
     /// <summary>

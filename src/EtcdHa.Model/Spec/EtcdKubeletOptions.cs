@@ -12,7 +12,9 @@ public sealed record EtcdKubeletOptions : ICompactJson
     /// <summary>The KubeletConfiguration file. Default: /etc/kubernetes/kubelet-etcd.yaml.</summary>
     public string? ConfigPath { get; init; }
 
-    /// <summary>The generation of the kubelet's files. Default: chosen by the kubelet version on the host.</summary>
+    /// <summary>
+    /// The kubelet configuration format (flags or a configuration file). Default: chosen by the kubelet version on the host.
+    /// </summary>
     public EtcdKubeletGeneration? Generation { get; init; }
 
     /// <summary>The cgroup driver, systemd or cgroupfs. Default: the driver of the container runtime.</summary>

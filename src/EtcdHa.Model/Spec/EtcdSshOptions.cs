@@ -39,7 +39,7 @@ public abstract record EtcdSshOptions : ICompactJson
     /// <summary>Time allowed to connect and log in; by default 30 seconds.</summary>
     public TimeSpan? ConnectTimeout { get; init; }
 
-    /// <summary>Time allowed for one command on a host; by default each step's own limit.</summary>
+    /// <summary>Time allowed for one command on a host; by default, each remote command has its own built-in timeout.</summary>
     public TimeSpan? CommandTimeout { get; init; }
 
     /// <summary>How commands get root privileges on a host; by default <see cref="EtcdSudoMode.Auto"/>.</summary>

@@ -74,8 +74,8 @@ public sealed record EtcdTopology : ICompactJson
     public TimeSpan CaCertificateValidity { get; init; } = TimeSpan.FromHours(87600);
 
     /// <summary>
-    /// The member whose host has the CA's private key, or <c>none</c>. If null, the first installation selects the first member and records
-    /// that choice. An existing cluster then keeps the key where it is, and no host gets a copy.
+    /// The member whose host has the CA's private key, or <c>none</c>. If null, the installation of a new cluster selects the first member
+    /// and records that choice. For an existing cluster, null leaves the key where it is and copies it to no host.
     /// </summary>
     public string? CaKeyHost { get; init; }
 
@@ -112,14 +112,16 @@ public sealed record EtcdTopology : ICompactJson
     public string? InitialClusterToken { get; init; }
 
     /// <summary>
-    /// Whether <c>New-EtcdTopology</c> generated the token. If so, a staging folder that already belongs to the same members keeps its
-    /// existing token, so that a second run writes identical files.
+    /// Whether <c>New-EtcdTopology</c> generated the initial-cluster-token. If so, a staging folder that already belongs to the same
+    /// members keeps its existing token, so that repeating the commands writes identical files.
     /// </summary>
     public bool IsTokenGenerated { get; init; }
 
-    /// <summary>The cluster's ID, in lower-case hex as etcdctl prints it. It is recorded when the first build becomes healthy, and a restore
-    /// changes it. With an ID, manifests say <c>initial-cluster-state=existing</c> and only a restore may bootstrap the cluster. Null: the
-    /// cluster has not been built yet.</summary>
+    /// <summary>
+    /// The cluster's ID, in lower-case hex as etcdctl prints it; null if the cluster has not been installed yet. The ID is recorded when a
+    /// newly installed cluster first becomes healthy, and a restore changes it. Once the ID is set, manifests say
+    /// <c>initial-cluster-state=existing</c>, and only a restore may bootstrap the cluster.
+    /// </summary>
     public string? ClusterId { get; init; }
 
     /// <summary>The default SSH settings for members whose SSH target does not override them.</summary>

@@ -72,7 +72,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The problems in one line; empty when there is none.</summary>
     public string Reason => string.Join("; ", Problems);
 
-    /// <summary>What the status does not cover. A note does not change <see cref="State"/>.</summary>
+    /// <summary>Notes about what was not checked. A note does not change <see cref="State"/>.</summary>
     public IReadOnlyList<string> Notes { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>When the cluster was queried, in UTC.</summary>

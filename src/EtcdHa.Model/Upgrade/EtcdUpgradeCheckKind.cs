@@ -3,13 +3,13 @@ namespace EtcdHa;
 /// <summary>The checks that run before an etcd upgrade.</summary>
 public enum EtcdUpgradeCheckKind
 {
-    /// <summary>The upgrade path: one minor version at a time, including the patch versions that etcd requires first.</summary>
+    /// <summary>The upgrade path: one etcd minor version at a time, including the patch versions that etcd requires first.</summary>
     UpgradePath,
 
     /// <summary>Whether all members are healthy and agree with each other, and no alarm is active.</summary>
     Health,
 
-    /// <summary>Whether all members run the same version. Mixed versions mean that an upgrade is in progress.</summary>
+    /// <summary>Whether all members run the same etcd version. Mixed versions mean that an upgrade is in progress.</summary>
     Version,
 
     /// <summary>Whether the new etcd version accepts the topology's arguments, and which arguments it has renamed.</summary>

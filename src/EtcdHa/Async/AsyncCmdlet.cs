@@ -10,7 +10,8 @@ namespace EtcdHa.Async;
 /// </summary>
 public abstract class AsyncCmdlet : PSCmdlet, IDisposable
 {
-    // Neither source has a timer or a wait handle, so there is nothing to dispose, and Ctrl+C may race with the cmdlet's end.
+    // These two token sources are never disposed, because Ctrl+C may still use them while the cmdlet ends. They have no timer or wait
+    // handle, so nothing leaks.
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _work = new();
 

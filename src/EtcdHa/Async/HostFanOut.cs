@@ -3,8 +3,8 @@ using EtcdHa.Errors;
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Runs the same work on many hosts in parallel and writes the rows in input order. A failed host causes a non-terminating error that names
-/// the host, and the other hosts continue.
+/// Runs the same work on many hosts in parallel and writes the output objects in the order of the hosts. A failed host causes a
+/// non-terminating error that names the host, and the other hosts continue.
 /// </summary>
 internal static class HostFanOut
 {
@@ -41,7 +41,7 @@ internal static class HostFanOut
                 }
                 catch (Exception e) when (!cancellationToken.IsCancellationRequested)
                 {
-                    // An unrequested cancellation is an untranslated timeout. Report it as an error of this host.
+                    // A cancellation that the user did not request comes from an internal timeout. Report it as an error of this host.
                     bool isTimeout = e is OperationCanceledException && !token.IsCancellationRequested;
                     Exception error = isTimeout ? new TimeoutException(e.Message, e) : e;
                     if (error is not OperationCanceledException)

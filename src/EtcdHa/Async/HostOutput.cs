@@ -3,7 +3,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Async;
 
 /// <summary>The output of the work on one host: results, log messages and progress.</summary>
-/// <param name="write">Writes a row, immediately or after the rows of earlier hosts.</param>
+/// <param name="write">Writes an output object, either immediately or after the output of the preceding hosts.</param>
 internal sealed class HostOutput(IPipeline pipeline, IProgress<string> progress, Action<object> write)
 {
     /// <summary>The log. Verbose messages also update the progress text.</summary>

@@ -1,8 +1,8 @@
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Writes the rows of parallel hosts in input order, so that the output of two runs can be compared. A host's rows are written as soon as
-/// all earlier hosts are done.
+/// Writes the output objects of hosts that are processed in parallel in the order of the hosts, so that the order is the same every time. A
+/// host's objects are written as soon as all preceding hosts are done.
 /// </summary>
 internal sealed class OrderedRows(IPipeline pipeline, int hosts)
 {
@@ -26,7 +26,7 @@ internal sealed class OrderedRows(IPipeline pipeline, int hosts)
         }
     }
 
-    /// <summary>Marks a host as done and writes the rows that were waiting for it.</summary>
+    /// <summary>Marks a host as done, and writes the buffered output of the hosts that follow it.</summary>
     public void End(int host)
     {
         lock (_waiting)

@@ -10,7 +10,8 @@ namespace EtcdHa.Async;
 /// <summary>Runs asynchronous work on the thread pool while the pipeline thread carries out, in order, every PowerShell call the work
 /// makes. PowerShell allows these calls on the pipeline thread only.</summary>
 /// <param name="work">Cancelled when the work must stop, for any reason.</param>
-/// <param name="stop">Cancelled by Ctrl+C. Only the pump listens to it, so no callback of the work can delay it.</param>
+/// <param name="stop">Cancelled by Ctrl+C. Only this class listens to the token, so a slow cancellation callback in the asynchronous work
+/// cannot delay the response.</param>
 internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource work, CancellationToken stop) : IPipeline
 {
     /// <summary>How long the work can continue after Ctrl+C. The prompt must return within 2 s.</summary>
@@ -19,7 +20,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     /// <summary>How long work may clean up after the pipeline ended early (an error, Select-Object -First).</summary>
     public static readonly TimeSpan CleanUpTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long the work may run without progress of its own before the pump shows progress for it.</summary>
+    /// <summary>How long the asynchronous work may run without reporting progress before this class shows a generic progress bar.</summary>
     public static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(1);
 
     private const int WaitActivityId = 0x45544343;
@@ -35,7 +36,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     /// <exception cref="PipelineStoppedException">The command was stopped.</exception>
     public void Run(Func<IPipeline, CancellationToken, Task> asyncWork)
     {
-        // Task.Run: no SynchronizationContext and no pipeline-thread scheduler reaches the work.
+        // Start the work with Task.Run, so that it inherits neither the pipeline thread's SynchronizationContext nor its task scheduler.
         Task task = Task.Run(() => asyncWork(this, work.Token), CancellationToken.None);
         _ = task.ContinueWith(
             _ => _calls.Add(null), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -112,7 +113,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     [DoesNotReturn]
     public void ThrowTerminatingError(ErrorRecord error) => throw new TerminatingErrorException(error);
 
-    // Any long wait shows progress, also in work that reports none itself.
+    // Waits for the next PowerShell call from the asynchronous work. If the wait is long and the work reports no progress, shows a progress
+    // bar.
     private Action? NextCall()
     {
         Action? call;
@@ -167,7 +169,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     // calls are ignored.
     private void EndEarly(Task task)
     {
-        // Asynchronously: a callback that hangs (a socket that will not close) must not hold the pipeline thread.
+        // Cancel asynchronously, so that a hanging cancellation callback, such as a socket that does not close, cannot block the pipeline
+        // thread.
         _ = work.CancelAsync();
         Task ended = task.ContinueWith(
             t => _ = t.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -195,7 +198,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
             }
             catch (PipelineStoppedException)
             {
-                // A stopped pipeline accepts no more calls; the host clears its own progress then.
+                // A stopped pipeline accepts no more calls, and PowerShell clears the remaining progress bars itself.
                 break;
             }
         }
@@ -223,7 +226,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
         catch (OperationCanceledException e)
         {
-            // An unrequested cancellation is an untranslated timeout. Report it, or the command would appear to have succeeded.
+            // A cancellation that the user did not request comes from an internal timeout. Report it, or the command would appear to have
+            // succeeded.
             cmdlet.Terminate(ErrorRecords.From(new TimeoutException(e.Message, e), null));
         }
         catch (Exception e)

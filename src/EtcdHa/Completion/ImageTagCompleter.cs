@@ -5,7 +5,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Completes the etcd image tags that kubeadm has used, newest first. With -KubernetesVersion, offers the tags of that minor version.
+/// Completes the etcd image tags that kubeadm has used, newest first. With -KubernetesVersion, offers only the tags for that Kubernetes
+/// minor version.
 /// </summary>
 public sealed class ImageTagCompleter : ValueCompleter
 {

@@ -35,7 +35,7 @@ public sealed class MemberCompleter : ValueCompleter
 
     private static string Location => (string)Evaluate("(Get-Location -PSProvider FileSystem).ProviderPath", "")!;
 
-    // $topology | Install-EtcdStaticPod -Member …, and Import-EtcdTopology ./etcd.yaml | …
+    // Finds the topology at the start of the pipeline, as in "$topology | …" or "Import-EtcdTopology ./etcd.yaml | …".
     private static object? First(CommandAst command) => (command.Parent as PipelineAst)?.PipelineElements[0] switch
     {
         CommandExpressionAst { Expression: VariableExpressionAst variable }

@@ -11,8 +11,8 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 {
-    // PowerShell skips a piped object that it cannot bind, which would silently drop a member. An invalid row is therefore bound as a
-    // placeholder member, and the cmdlet gets its error from RefusalOf.
+    // The errors of invalid input rows. PowerShell silently skips a piped object that it cannot bind, which would drop a member. An invalid
+    // row is therefore bound as a placeholder member, and the cmdlet looks up its error with RefusalOf.
     private static readonly ConditionalWeakTable<EtcdMember, Exception> Refused = [];
 
     /// <summary>Creates a member from each hashtable and row. PowerShell converts any other input.</summary>

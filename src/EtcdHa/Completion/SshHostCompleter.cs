@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Config;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes a host by the names that <c>~/.ssh/config</c> has.</summary>
+/// <summary>Completes the host names that are defined in <c>~/.ssh/config</c>.</summary>
 public class SshHostCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

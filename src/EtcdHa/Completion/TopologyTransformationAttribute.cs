@@ -13,13 +13,16 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     /// <summary>Whether a piped result that describes one member is an error.</summary>
     public bool RefusesMemberResults { get; set; }
 
-    /// <summary>Whether the first argument may belong to another parameter, as in <c>$topology | Backup-EtcdCluster ./backups</c>. A
-    /// text is then a topology path only if it ends in .yaml or .yml, or names a topology file. Any other text is left to the
-    /// other parameter.</summary>
+    /// <summary>
+    /// Whether the first positional argument may be meant for another parameter, as in <c>$topology | Backup-EtcdCluster ./backups</c>. A
+    /// string is then treated as a topology path only if it ends in .yaml or .yml, or names an existing topology file.
+    /// </summary>
     public bool SharesPosition { get; set; }
 
-    /// <summary>Whether the other parameter names a YAML file to write, so that only the content identifies a topology
-    /// file.</summary>
+    /// <summary>
+    /// Whether the parameter that shares the first position (see <see cref="SharesPosition"/>) is the path of a YAML file to write. A .yaml
+    /// extension then does not identify a topology; only the file's content does.
+    /// </summary>
     public bool OtherIsYamlFile { get; set; }
 
     /// <summary>Reads the topology file that a string or FileInfo names. PowerShell converts any other input.</summary>
@@ -72,7 +75,7 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
         }
         catch (SessionStateException)
         {
-            // An SSH target such as host:22 looks like a path on a drive that does not exist.
+            // The argument is not a file path. For example, the SSH target host:22 looks like a path on a drive that does not exist.
             return false;
         }
     }

@@ -70,7 +70,8 @@ internal static class ErrorRecords
 
         if (exception is ProcedureFailedException failed)
         {
-            // A script catches the cause by its type and id. The operator reads about the whole run.
+            // Use the exception type and error ID of the first failure, so that scripts can catch it. Use the message of the whole
+            // operation, so that the operator sees every error and what was changed.
             (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
             ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";

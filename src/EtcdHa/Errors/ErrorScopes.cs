@@ -8,7 +8,8 @@ internal static class ErrorScopes
     /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
     public static void Terminate(this Cmdlet cmdlet, ErrorRecord error)
     {
-        // PowerShell ignores -ErrorAction for a terminating error, which ends only the statement. It stops a script for a written error.
+        // With -ErrorAction Stop, also write the error as non-terminating, which stops the script. A terminating error alone ignores
+        // -ErrorAction and ends only the current statement.
         if (cmdlet is PSCmdlet command && command.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction") is ActionPreference.Stop)
         {
             cmdlet.WriteError(error);

@@ -12,7 +12,8 @@ public static class Display
 {
     private const string Planned = "Plan: ";
 
-    // A null setting inherits its value from the topology or from OpenSSH. An empty cell would look like a missing value.
+    // The text for a setting that is null and therefore inherited from the topology or OpenSSH. An empty cell would look like a missing
+    // value.
     private const string Default = "default";
 
     /// <summary>A duration in etcdctl's format, rounded to three or four digits: <c>12.1ms</c>, <c>1.23s</c>.</summary>
@@ -159,7 +160,7 @@ public static class Display
     /// <summary>The lines of a plan.</summary>
     public static IReadOnlyList<string> Plan(EtcdPlan plan) => PlanText.Of(plan).Split('\n');
 
-    /// <summary>A one-line summary of the plan of a run.</summary>
+    /// <summary>A one-line summary of the plan that an <see cref="EtcdRun"/> executed.</summary>
     public static string Summary(EtcdRun run)
     {
         string summary = run.Plan.Summary;
@@ -208,13 +209,13 @@ public static class Display
     /// <summary>The command, followed by the step that did not complete.</summary>
     public static string CommandAndStep(EtcdRunJournal run) => TwoLines(run.Command, run.StepInFlight?.ToString() ?? "");
 
-    /// <summary>The distinct results of the probes: <c>new CA accepted, old CA rejected</c>.</summary>
+    /// <summary>The distinct results of the test connections of a CA rotation: <c>new CA accepted, old CA rejected</c>.</summary>
     public static string Probes(IEnumerable<EtcdCaProbe> probes)
         => Joined(probes.Select(p => $"{(p.IsTargetCa ? "new" : "old")} CA {(p.IsAccepted ? "accepted" : "rejected")}").Distinct());
 
     private static string FindingAndRemedy(EtcdCheckSeverity severity, string finding, string remedy)
         => TwoLines(finding, severity < EtcdCheckSeverity.Warning ? "" : remedy);
 
-    // Two free texts share the last column, because PowerShell would drop a second wide column.
+    // Puts two texts on separate lines of one table cell. They share the last column, because PowerShell would drop a second wide column.
     private static string TwoLines(string first, string second) => second.Length == 0 ? first : $"{first}\n> {second}";
 }

@@ -29,10 +29,14 @@ internal static class SessionTypes
     ];
 
     /// <summary>Adds the type data to the current runspace.</summary>
-    /// <remarks>A types file would fail to load if the module had already been imported from another folder.</remarks>
+    /// <remarks>
+    /// The data is added in code, because a .ps1xml types file would fail to load if the module had already been imported from another
+    /// folder.
+    /// </remarks>
     public static void Add()
     {
-        // Calling Update-TypeData by name would import its module, which would double the import time of EtcdHa.
+        // Look up the Update-TypeData cmdlet by its type. Calling it by name would import its module, which would double the import time of
+        // EtcdHa.
         if (Type.GetType("Microsoft.PowerShell.Commands.UpdateTypeDataCommand, Microsoft.PowerShell.Commands.Utility") is not { } cmdlet)
         {
             // A custom PowerShell host may not include the utility cmdlets.

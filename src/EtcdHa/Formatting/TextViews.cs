@@ -7,13 +7,13 @@ namespace EtcdHa.Formatting;
 /// <summary>Writes the lines of the text views in Views.xml. Scripts should use the typed properties instead.</summary>
 public static partial class TextViews
 {
-    // PowerShell wraps a line that fills the last column of a window that is 100 columns wide.
+    // The maximum line length for a window of 100 columns. PowerShell wraps a line that fills the last column.
     private const int Width = 99;
 
     /// <summary>The summary of a cluster.</summary>
     public static IReadOnlyList<string> Cluster(EtcdClusterStatus cluster) => [.. StatusSummary.Of(cluster).SelectMany(Wrap)];
 
-    /// <summary>One entry of the numbered list: what to do, which data is lost, and the command.</summary>
+    /// <summary>The lines for one numbered recovery option: what to do, which data is lost, and the command.</summary>
     public static IReadOnlyList<string> RecoveryOption(EtcdRecoveryOption option)
     {
         if (option.Method == EtcdRecoveryMethod.None)

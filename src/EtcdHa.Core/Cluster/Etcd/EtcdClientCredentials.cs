@@ -59,7 +59,10 @@ internal sealed class EtcdClientCredentials : IDisposable
     /// <summary>The client certificate with its private key.</summary>
     internal X509Certificate2 Certificate { get; } = null!;
 
-    /// <summary>The certificate for TLS. A context is always sent, whereas a list is filtered by the CAs that the server names.</summary>
+    /// <summary>
+    /// The client certificate in the form that the TLS handshake uses. .NET always sends a certificate context, whereas it sends a
+    /// certificate from a list only if the server names that certificate's CA.
+    /// </summary>
     internal SslStreamCertificateContext ClientCertificate { get; } = null!;
 
     internal X509Certificate2Collection Intermediates => [.. _clientChain.Skip(1)];

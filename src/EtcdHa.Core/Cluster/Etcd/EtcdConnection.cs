@@ -210,7 +210,7 @@ internal sealed partial class EtcdConnection : IDisposable
                 fault = CertificateFault.OfServer(certificate as X509Certificate2, chain, endpoint.Host, DateTimeOffset.UtcNow);
                 return fault is null;
             },
-            // A resumed TLS session would not present the server's current certificate.
+            // Do not resume TLS sessions: in a resumed session, the server does not present its current certificate.
             AllowTlsResume = false,
         };
         try
@@ -277,7 +277,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    /// <summary>Passes the TLS stream to the HTTP handler once. A lost connection is not reopened.</summary>
+    /// <summary>Hands the open TLS stream to the HTTP handler. This works only once, so a lost connection is not reopened.</summary>
     private ValueTask<Stream> TakeStream() => Interlocked.Exchange(ref _handedOut, 1) == 0
         ? ValueTask.FromResult<Stream>(_stream)
         : ValueTask.FromException<Stream>(new IOException("connection lost"));

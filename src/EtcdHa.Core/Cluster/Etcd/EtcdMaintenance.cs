@@ -16,7 +16,8 @@ internal sealed record EtcdCall<T>(
 /// <summary>etcd's maintenance requests, such as defragmentation, compaction and alarms.</summary>
 internal static class EtcdMaintenance
 {
-    // Defragmentation and compaction read or write the whole database, for which etcd recommends at most 8 GiB.
+    // The timeout of defragmentation and compaction. Both read or write the whole database, which may be as large as 8 GiB, etcd's
+    // recommended maximum.
     private static readonly TimeSpan FullDatabaseTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>Lists the active alarms, each with the ID of the affected member.</summary>
@@ -51,7 +52,8 @@ internal static class EtcdMaintenance
     public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
         EtcdError.DatabaseSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
-            // Kubernetes uses about 100 prefixes. A database with many more does not organize its keys by such prefixes.
+            // Stop counting at this many prefixes. Kubernetes uses about 100, so a database with many more is not organized by such
+            // prefixes.
             const int Most = 1000;
             List<(string Prefix, long Keys)> found = [];
             ByteString all = ByteString.CopyFrom(0);
@@ -106,7 +108,7 @@ internal static class EtcdMaintenance
         catch (RpcException e)
             when (e.StatusCode == StatusCode.OutOfRange && e.Status.Detail.Contains("compacted", StringComparison.Ordinal))
         {
-            // The API server or an earlier run has already compacted this revision.
+            // The API server or an earlier EtcdHa command has already compacted this revision, so there is nothing left to do.
         }
 
         return revision;

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// </summary>
 internal static class EtcdStatus
 {
-    // Field numbers of StatusResponse in etcd's rpc.proto. The generated class predates these fields.
+    // Field numbers of StatusResponse in etcd's rpc.proto. The generated C# class is older than these fields, so they are parsed by hand.
     private const int StorageVersionField = 11;
     private const int DbSizeQuotaField = 12;
     private const int DowngradeField = 13;
@@ -43,7 +43,9 @@ internal static class EtcdStatus
         };
     }
 
-    /// <summary>Adds the highest Raft index of each member's cluster to the results of one health check.</summary>
+    /// <summary>
+    /// Sets <c>ClusterRaftIndex</c> in each health result to the highest Raft index that any member of the same cluster reported.
+    /// </summary>
     public static IEnumerable<EtcdEndpointHealth> Compare(IReadOnlyCollection<EtcdEndpointHealth> rows) => rows.Select(
         row => row with { ClusterRaftIndex = rows.Where(other => other.ClusterId == row.ClusterId).Max(other => other.RaftIndex) });
 

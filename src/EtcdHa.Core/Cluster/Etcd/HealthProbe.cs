@@ -23,7 +23,7 @@ internal sealed class HealthProbe(
     // A short timeout for the direct attempt leaves time for SSH when a firewall drops packets to the client port.
     public static readonly TimeSpan DirectTimeout = TimeSpan.FromSeconds(3);
 
-    // Hashing reads every key, and etcd recommends a database of at most 8 GiB.
+    // The timeout of a hash request. Hashing reads every key of a database that may be as large as 8 GiB, etcd's recommended maximum.
     private static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, bool> _closedToUs = new(StringComparer.Ordinal);
@@ -46,8 +46,8 @@ internal sealed class HealthProbe(
     }
 
     /// <summary>
-    /// Checks the health of a member that is not in the topology, if necessary through the hosts of the topology's members. The member's
-    /// URL, such as https://127.0.0.1:2379, may lead to a different member on those hosts.
+    /// Checks the health of a member that is not in the topology, if necessary through SSH tunnels to the topology's hosts. Only a response
+    /// with the member's own ID counts, because a URL such as https://127.0.0.1:2379 leads to a different member on each host.
     /// </summary>
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdTopology topology, EtcdClusterMember listed, EtcdAccess access, CancellationToken cancellationToken)
@@ -55,8 +55,8 @@ internal sealed class HealthProbe(
         EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no https client URL");
         foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
         {
-            // Try all hosts in parallel, because a hanging host uses its whole timeout. The first match wins; the other requests finish on
-            // their own.
+            // Try all hosts in parallel, because a hanging host uses its whole timeout. The first response with the member's ID is
+            // returned, and the other requests are not awaited.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
             List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)

@@ -53,7 +53,8 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
         {
             int count = await inner.ReadAsync(buffer, cancellationToken);
 
-            // SslStream waits for data by reading into an empty buffer.
+            // An empty read means that the connection was closed, unless the buffer is empty: SslStream waits for data by reading into an
+            // empty buffer.
             IsClosed |= count == 0 && !buffer.IsEmpty;
             Inspect(buffer.Span[..count]);
             return count;

@@ -25,7 +25,7 @@ internal static class VersionChange
         });
 
     /// <summary>Checks whether the cluster can be downgraded to a version. Changes nothing.</summary>
-    /// <param name="target">The minor version directly below the cluster version, such as <c>3.5</c>.</param>
+    /// <param name="target">The target etcd minor version, such as <c>3.5</c>. It must be directly below the cluster version.</param>
     public static EtcdCall<bool> ValidateDowngrade(string target)
         => Downgrade(DowngradeRequest.Types.DowngradeAction.Validate, target);
 

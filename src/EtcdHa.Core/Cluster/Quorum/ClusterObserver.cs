@@ -95,8 +95,8 @@ internal sealed class ClusterObserver(
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
     ];
 
-    // An endpoint is identified by the member ID that it reports, not by the topology, so two endpoints can be one member. A list entry is
-    // matched to the topology by peer URL, then by name, then by the responding endpoint, then by the --name on each host.
+    // Matches an entry of etcd's member list to a topology member: by peer URL, then by name, then by the endpoint that responds with the
+    // entry's member ID, then by etcd's --name flag on each host. Two endpoints that report the same member ID count as one member.
     private async Task<EtcdQuorumMember> OfListAsync(
         EtcdClusterMember entry, IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId,
         CancellationToken cancellationToken)
@@ -163,7 +163,7 @@ internal sealed class ClusterObserver(
         };
     }
 
-    // A host that cannot be inspected is left out of the view. The missing facts count against a disruption.
+    // A host that cannot be inspected is left out of the view. The quorum guard treats the unknown state as unsafe.
     private Task ObserveHostAsync(
         IEnumerable<EtcdMember> members, ConcurrentDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
         => hosts is null ? Task.CompletedTask : Task.WhenAll(members.Select(async member =>

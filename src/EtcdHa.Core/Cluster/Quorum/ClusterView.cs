@@ -39,8 +39,8 @@ internal sealed record ClusterView
         && Quorum.Topology.Members.All(IsDown);
 
     /// <summary>Checks whether the quorum has been lost for longer than an election or a brief overload would explain.</summary>
-    /// <param name="steady">How long the quorum must have been lost. Six times this period applies if enough etcd processes are
-    /// running.</param>
+    /// <param name="steady">How long the quorum must have been lost. If enough voters may still be running to form a quorum, six times this
+    /// period is required.</param>
     public bool IsQuorumLost(TimeSpan steady) => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? steady : 6 * steady);
 
     /// <summary>Whether so many voters are known to be down that a quorum is impossible.</summary>
@@ -60,8 +60,8 @@ internal sealed record ClusterView
         => member.ServingState == EtcdServingState.Serving || member is { IsLearner: true, Health.Healthy: true };
 
     /// <summary>
-    /// The etcd minor version of the data. From 3.6 on, members report it as their storage version. Before 3.6 it is the lowest member
-    /// version. Null if no member reported a version.
+    /// The etcd minor version of the stored data, such as 5 for etcd 3.5. From etcd 3.6 on, members report it as their storage version.
+    /// Before 3.6, it is the lowest etcd version of any member. Null if no member reported a version.
     /// </summary>
     public int? DataMinor => Quorum.Members.Max(m => EtcdImage.MinorOf(m.Health?.StorageVersion))
         ?? Quorum.Members.Min(m => EtcdImage.MinorOf(m.Health?.Version));

@@ -6,9 +6,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Starts members that wait in the kubelet's crash back-off, which lasts up to five minutes. The kubelet keeps the back-off per pod UID,
-/// and the same manifest has the same UID. So a member stays in the back-off after the cause is fixed, and each restart of a healthy member
-/// counts as a crash. The back-off is only in the kubelet's memory: a restart of the kubelet clears it and stops no container.
+/// Starts members that wait in the kubelet's crash back-off, which lasts up to five minutes. The kubelet tracks the back-off per pod UID,
+/// and an unchanged manifest keeps its UID. A member therefore stays in the back-off after the cause is fixed, and even a deliberate
+/// restart counts as a crash. This class clears the back-off by restarting the kubelet, which stops no container.
 /// </summary>
 internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
 {
@@ -23,7 +23,7 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(60);
 
-    // When each member was last checked. Null: its back-off has been cleared.
+    // The time at which each member's host was last checked for a back-off, by member name; null once the back-off has been cleared.
     private readonly ConcurrentDictionary<string, long?> _checkedAt = new(StringComparer.Ordinal);
 
     /// <summary>The length of the last back-off that the kubelet reported for etcd, such as <c>5m0s</c>; empty if there is none.</summary>
@@ -32,8 +32,10 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     /// <summary>Marks a new start of a member, so that its back-off may be cleared again.</summary>
     public void Reset(EtcdMember member) => _checkedAt.TryRemove(member.Name, out _);
 
-    /// <summary>Call this repeatedly while waiting for a member. It checks the host every few seconds, so a quick start costs nothing. It
-    /// clears the back-off once per start: an etcd that crashes again has a real problem.</summary>
+    /// <summary>
+    /// Checks the member's host for a crash back-off every few seconds, and clears the back-off. Call this method repeatedly while waiting
+    /// for the member. The back-off is cleared only once per start, because an etcd that crashes again has a real problem.
+    /// </summary>
     public Task PollAsync(EtcdMember member, CancellationToken cancellationToken)
         => _checkedAt.GetOrAdd(member.Name, clock.GetTimestamp()) is { } last && clock.GetElapsedTime(last) >= Interval
             ? ClearAsync(member, cancellationToken)
@@ -56,8 +58,10 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
         }
     }
 
-    /// <summary>Restarts the kubelet if the member's etcd is not running and is in the back-off. The kubelet of a Kubernetes node is
-    /// never restarted, and neither is one whose etcd must not start (<see cref="NextStartRule"/>).</summary>
+    /// <summary>
+    /// Restarts the kubelet if the member's etcd is not running and is in the crash back-off. Does nothing if the host is a Kubernetes
+    /// node, or if <see cref="NextStartRule"/> forbids starting the member.
+    /// </summary>
     /// <returns>True if the kubelet was restarted.</returns>
     public static async Task<bool> TryClearAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, OperationLog log, CancellationToken cancellationToken)

@@ -112,8 +112,9 @@ internal static class DataComparison
         return disruption with { DivergentMembers = [.. rows.Where(r => isTie || r.State == EtcdDataState.Inconsistent).Select(r => r.Name)] };
     }
 
-    // Equal hashes at the lowest revision are not enough if a member never receives the later revisions, as in an empty cluster with the
-    // same ID. After a linearizable read, a member has every revision that any member had before the read.
+    // Finds members that never receive the latest revisions, such as the members of an empty cluster with the same ID. Their hashes at the
+    // lowest revision can still match. A member counts as behind only if it lacks a revision after a linearizable read, which brings a
+    // working member up to date.
     private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
         IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
         CancellationToken cancellationToken)
@@ -132,7 +133,8 @@ internal static class DataComparison
                 .Select(r => r.Name),
         ];
 
-        // A majority that lacks revisions is not trusted: the member that has them may hold the only good copy.
+        // If most members lack revisions, report no majority instead of blaming the member that has them: that member may hold the only
+        // good copy.
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
         return behind.Length == 0 ? rows
             : [.. rows.Select(r => r.Hash is null ? r
@@ -141,7 +143,7 @@ internal static class DataComparison
                 : r)];
     }
 
-    // A hash needs a majority of all members, because a member that did not respond could have either hash.
+    // A hash counts as correct only if a majority of all members has it, including members that did not respond, whose hashes are unknown.
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];

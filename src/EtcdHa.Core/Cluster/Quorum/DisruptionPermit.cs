@@ -5,7 +5,10 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>A request to the quorum guard to disrupt one member, and the guard's permission.</summary>
+/// <summary>
+/// One disruptive change to one member. The caller passes this record to the quorum guard as a request, and the guard returns it with the
+/// details of its permission.
+/// </summary>
 /// <param name="Before">The state of the member's host before the disruption.</param>
 internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, StepChange Change)
 {
@@ -13,7 +16,8 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     public ClusterView? View { get; init; }
 
     /// <summary>
-    /// The timestamp at which the disruption was allowed. Older lines of etcd's log do not explain a failure of this start.
+    /// The timestamp at which the disruption was allowed. If etcd then fails to start, log lines from before this time are not quoted as
+    /// the cause.
     /// </summary>
     public long AllowedAt { get; init; }
 

@@ -22,7 +22,8 @@ internal static class HostCredentials
     public static async Task<EtcdClientCredentials?> FindAsync(
         ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken)
     {
-        // Cancelling a command closes its connection, so the hosts that are connected already are tried one at a time.
+        // Try the already connected hosts one at a time. Trying them in parallel would mean canceling the slower commands, which closes
+        // their SSH connections.
         foreach (EtcdMember member in topology.Members.Where(hosts.IsConnected))
         {
             if (await TryReadAsync(member, cancellationToken) is { } credentials)

@@ -27,7 +27,7 @@ internal static class IdentityRule
         EtcdCommandLine then = pod.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]);
         EtcdQuorumMember? entry = view is { Quorum.IsMemberListKnown: true } ? view.Find(member) : null;
 
-        // Allow a rollback: an unhealthy member may return to a data directory that has the member's own bootstrap IDs.
+        // Allow the rollback of a bad manifest: an unhealthy member may switch back to a data directory that holds the member's own data.
         bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.ServingState != EtcdServingState.Serving;
 
         // A member that keeps its data and its peer URL may take any name that no other member has.
@@ -43,7 +43,8 @@ internal static class IdentityRule
         return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 
-    // The member list shows a member's new name only after the member has started with that name.
+    // Compares the new initial-cluster flag with etcd's member list. The member itself is compared under its new name, because the list
+    // shows a new name only after the member has restarted.
     private static bool MatchesMemberList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
         => view is { Quorum.IsMemberListKnown: true } && Set(then[Cluster]).SetEquals(
             view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));

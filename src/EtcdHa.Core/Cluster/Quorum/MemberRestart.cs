@@ -91,7 +91,7 @@ internal static class MemberRestart
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)
     {
-        // The manifest is kept where Start-EtcdMember finds it, in case the script is interrupted.
+        // Move the manifest to the path that Start-EtcdMember uses, so that the member can be started again if this script is interrupted.
         string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
             permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);

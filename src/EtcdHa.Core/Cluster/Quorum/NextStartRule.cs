@@ -24,7 +24,10 @@ internal static class NextStartRule
     public static EtcdHostException? WithNewManifest(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesKubelet(hostName, topology, member, host) ?? DataUnavailable(hostName, topology, member, host);
 
-    /// <summary>Refuses if the member's data, which may still be complete, is not accessible in the topology's data directory.</summary>
+    /// <summary>
+    /// Returns an error if the member's data is outside the topology's data directory, or on a file system that is not mounted. In both
+    /// cases the data may still be intact.
+    /// </summary>
     public static EtcdHostException? DataUnavailable(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => DataElsewhere(hostName, topology, member, host) ?? NotMounted(hostName, topology, member, host);
 
@@ -33,8 +36,8 @@ internal static class NextStartRule
         => KubernetesKubelet(hostName, topology, member, host) ?? DataElsewhere(hostName, topology, member, host);
 
     /// <summary>
-    /// Refuses if the member's data is not in the topology's data directory. A manifest that points to an empty directory passes, because
-    /// replacing that manifest is the fix.
+    /// Returns an error if the member's data is not in the topology's data directory. A manifest that points to another, empty directory is
+    /// accepted, because replacing that manifest fixes the problem.
     /// </summary>
     public static EtcdHostException? DataElsewhere(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
     {
@@ -44,7 +47,8 @@ internal static class NextStartRule
             return isEmpty ? null : Mismatch(hostName, topology, member, other);
         }
 
-        // If a file system is not mounted, that explains why etcd has a different database open. NotMounted reports that case.
+        // If a file system is not mounted, etcd's open database is expected to differ. Leave that case to NotMounted, which names the real
+        // cause.
         return host.MissingMount is null && host.Own.FirstOrDefault(p => p.HoldsOtherData) is { } etcd
             ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDirectory) { Subject = member }
             : null;

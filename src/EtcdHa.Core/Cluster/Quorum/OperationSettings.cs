@@ -6,8 +6,10 @@ internal sealed record OperationSettings
     /// <summary>The maximum number of hosts to work on in parallel; at least 1.</summary>
     public int ThrottleLimit { get; init; } = 16;
 
-    /// <summary>Whether the operation only shows its plan, as with -WhatIf. Earlier commands of the pipeline have then written
-    /// nothing.</summary>
+    /// <summary>
+    /// Whether the operation only shows its plan, as with -WhatIf. In that case, the earlier cmdlets in the pipeline have not written their
+    /// files either.
+    /// </summary>
     public bool IsDryRun { get; init; }
 
     /// <summary>Whether -AllowQuorumLoss is set. The quorum guard still waits for a safe moment, but continues if there is none.</summary>

@@ -20,7 +20,7 @@ internal sealed class QuorumGuard(
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
 
-    // A longer wait gets a warning, because the command would seem to hang.
+    // Warn when a wait lasts longer than this, because the command would otherwise seem to hang.
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
@@ -50,21 +50,24 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>Refuses a disruption that no waiting could make safe. It does not replace the check just before the disruption.</summary>
+    /// <summary>
+    /// Refuses a disruption early if it is unsafe and waiting cannot make it safe. The quorum must still be checked again just before the
+    /// disruption.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
     public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
         => RequirePossibleAsync([disruption], cancellationToken);
 
-    /// <summary>Refuses a rolling action, one member at a time, if no waiting could make it safe for one of the members.</summary>
+    /// <summary>Refuses a rolling change early if disrupting any one of the members is unsafe and waiting cannot make it safe.</summary>
     public Task RequirePossibleAsync(EtcdQuorumStep step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
 
     /// <summary>
-    /// Locks all reachable hosts, and requires a majority. Any two majorities share a host, so two runs cannot work at the same time, and
-    /// an unreachable host does not block a run.
+    /// Locks all reachable hosts, which must be a majority. Any two majorities share a host, so two commands cannot change the cluster at
+    /// the same time. A single unreachable host does not block a command.
     /// </summary>
     /// <param name="members">The members that will be changed.</param>
-    /// <exception cref="EtcdLockException">Another run has locked one of the hosts; nothing was changed.</exception>
+    /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: too few hosts are reachable.</exception>
     public async Task LockAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -91,7 +94,7 @@ internal sealed class QuorumGuard(
     /// <param name="areCutOff">Whether the members are known to reject all connections. A member that cannot be queried then counts as
     /// unhealthy.</param>
     /// <param name="step">The kind of disruption.</param>
-    /// <exception cref="EtcdLockException">Another run has locked one of the hosts; nothing was changed.</exception>
+    /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
     public async Task RollAsync(
         IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt, Action<EtcdMember, Exception> failed,
         Action<EtcdMember, EtcdMember> skipped, CancellationToken cancellationToken, bool areCutOff = false,
@@ -246,7 +249,8 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // The stopped member still counts toward the quorum, so skip the second stability period and use a short timeout.
+        // The stopped member counts toward the quorum size until it is removed, so remove it quickly: do not wait for the stability period
+        // again, and use a short timeout.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -299,7 +303,8 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // A member that accepts this CA's clients already runs with this CA. Only its CA file is wrong, so replacing the file is safe.
+        // Refuse to replace the CA file unless the member passes a health check, which uses the new CA. Such a member already runs with the
+        // new CA, and only its file is wrong.
         if (requested.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
@@ -339,7 +344,7 @@ internal sealed class QuorumGuard(
             return;
         }
 
-        // A failed check starts the member with its old manifest.
+        // If the v2 data check fails, the member is started with its old manifest. Verify first that such a start is safe.
         EtcdMember member = permit.Member;
         if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
         {
@@ -387,7 +392,8 @@ internal sealed class QuorumGuard(
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // Clear the back-off now: without a quorum, the waits below that would notice it may be skipped.
+            // Clear the kubelet's crash back-off now. The waits below would also clear it, but they may be skipped if the cluster has no
+            // quorum.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -556,7 +562,8 @@ internal sealed class QuorumGuard(
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
-    // A quorum loss counts only if it persists, because an election takes a second or two. IsLost bounds this wait.
+    // Waits until the cluster has a quorum again, or until IsLost confirms the loss. A short loss does not count, because a leader election
+    // takes a second or two.
     private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => StartPoll(TimeSpan.MaxValue).UntilAsync(
             () => _observer.ObserveAsync(members, cancellationToken),
@@ -577,8 +584,8 @@ internal sealed class QuorumGuard(
         bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
-    // Members are changed in parallel while the quorum is lost. Once the quorum returns, any member that may be healthy is needed for it.
-    // All members call this concurrently, so each call uses its own observer.
+    // Checks whether the quorum has returned while members are being changed in parallel. If it has, a member that may be healthy must not
+    // be disrupted. Each call uses its own observer, because this method runs concurrently for all members.
     private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
@@ -669,8 +676,8 @@ internal sealed class QuorumGuard(
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
     }
 
-    // A rollback is unsafe if another member is the unhealthy one, because the quorum may then depend on the changed member. It is also
-    // impossible if the cluster version is a newer minor version than the old manifest's.
+    // Checks whether the member's old manifest can be restored. That is unsafe if a different member is unhealthy, because the quorum may
+    // then depend on this member. It is impossible if the cluster already runs a newer etcd minor version than the old manifest's image.
     private async Task<bool> CanRollBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = permit.Member;

@@ -28,12 +28,13 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // If this first result shows that the host may have an etcd, the host is queried again just before the change.
+    // Remember the state of etcd on the host. Unless the host has no etcd process, manifest or data, it is queried again just before a
+    // disruptive change.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        // Starting the kubelet also starts the etcd manifest that is already on the host.
+        // Starting the kubelet also starts the etcd manifest that is already on the host, so check that starting etcd is safe.
         if (_seen is { Manifest: not null } and ({ Own.Count: 0 } or { IsKubeletRunning: false })
             && changes.Any(c => c.Step.Effect == StepEffect.RestartsKubelet))
         {

@@ -89,7 +89,8 @@ internal static class QuorumRule
     private static bool IsStart(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Restart
         && disruption.In(view).All(m => m.ServingState == EtcdServingState.NotServing);
 
-    // A healthy member may be removed only if its data diverges. The good members are needed to identify the corrupt copy.
+    // While the CORRUPT alarm is active, a healthy member may be removed only if its data differs from the majority's. The members with
+    // good data are needed to identify the corrupt copy.
     private static bool IsRemovalOfCorruptMember(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Remove
         && disruption.In(view).Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
             .All(m => disruption.DivergentMembers?.Contains(m.Name) == true);

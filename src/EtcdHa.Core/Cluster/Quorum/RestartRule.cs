@@ -30,8 +30,8 @@ internal static class RestartRule
             return null;
         }
 
-        // The data version is the version of all members, or the target of an enabled downgrade. While a member's version is unknown, etcd
-        // keeps the older cluster version.
+        // Refuse an etcd minor version that is older than the data's, but only if the data's version is certain. While one member's version
+        // is unknown, the cluster version may still be the older one.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)

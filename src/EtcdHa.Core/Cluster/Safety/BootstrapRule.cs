@@ -13,7 +13,8 @@ internal static class BootstrapRule
         InspectedHost[] empty = [.. facts.WithoutData];
         InspectedHost[] startable = request.Operation switch
         {
-            // These commands write no manifest, but they can fix whatever keeps an existing manifest from starting.
+            // These commands write no manifest, but they may fix whatever keeps an existing manifest from starting. So only hosts that
+            // already have a manifest or a running etcd count.
             CopyFiles or ReplaceFiles or ConfigureKubelet or RenewCertificates => [.. empty.Where(h => h.Etcd.MayRun)],
             Stop when request.Targets.All(target => empty.Any(h => h.Member == target)) => [],
             AddMember or RemoveMember or RepairMember when facts.MemberList is not null => [],
@@ -47,7 +48,8 @@ internal static class BootstrapRule
     private static EtcdHostException? NotMounted(IEnumerable<InspectedHost> hosts)
         => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
-    // A manifest from the bootstrap lists only the original members. If the cluster has grown since, their quorum is smaller than today's.
+    // Checks whether this host's manifest could bootstrap a new cluster with other empty hosts. A manifest from the bootstrap lists only
+    // the original members, so it may need fewer members for a quorum than the current cluster does.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
     {
         if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] != InitialClusterState.New)

@@ -33,7 +33,10 @@ internal enum HostRole
 /// <param name="Path">The absolute path of the folder.</param>
 internal sealed record StagedFacts(string Path)
 {
-    /// <summary>The topology that was last applied from this folder. Without it there is no record of a generated token.</summary>
+    /// <summary>
+    /// The topology that was last applied from this staging folder; null if there is none. It is the only record of a generated
+    /// initial-cluster-token.
+    /// </summary>
     public EtcdTopology? Topology { get; init; }
 
     /// <summary>Whether the folder has the files of an unfinished CA rotation.</summary>
@@ -103,7 +106,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     public HostRole RoleOf(InspectedHost host)
     {
-        // A restore changes the cluster ID and keeps the certificates. Another cluster never has this member's key pair.
+        // A host that has this member's staged peer certificate is not part of another cluster, even if its cluster ID differs: a restore
+        // changes the cluster ID but keeps the certificates.
         const string Peer = KubeadmCertificates.PeerName;
         string? peer = host.Certificates.GetValueOrDefault(Peer)?.Document?.Sha256;
         bool hasOwnCertificate = peer is not null && peer == Staged.Leaves.GetValueOrDefault((host.Member.Name, Peer))?.Document?.Sha256;
@@ -125,7 +129,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
     public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
 
-    // Another cluster cannot have peers at the addresses of this cluster's members.
+    // Checks whether the host's configuration lists a current member of this cluster as a peer. If so, the host cannot belong to another
+    // cluster.
     private bool KnowsMembers(InspectedHost host) => ClusterId is not null && host.Etcd.Settings?["name"] == host.Member.Name
         && TrustsStagedCa(host) == true
         && Hosts.Any(h => h.ClusterId == ClusterId && host.KnownMembers.Contains((h.Member.Name, h.Member.PeerUrl(Topology))));

@@ -10,7 +10,9 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <summary>Prevents a stale topology or staging folder from overwriting newer state on the hosts.</summary>
 internal static class FreshnessRule
 {
-    /// <summary>Refuses every command if the cluster was restored, which gives it a new ID, and the topology has the old one.</summary>
+    /// <summary>
+    /// Refuses every command if the topology has an outdated cluster ID. This happens after a restore, which gives the cluster a new ID.
+    /// </summary>
     public static EtcdHaException? OfClusterId(ClusterFacts facts, ChangeRequest request)
     {
         if (UnfinishedRule.IsRestoring(facts) || (request.Operation is Restore && facts.Hosts.Any(h => h.Restore is not null)))
@@ -66,8 +68,8 @@ internal static class FreshnessRule
             : [];
     }
 
-    // Check all hosts, not only the targets. A repaired member would otherwise get an old key, because its own host has no newer
-    // certificate to compare with.
+    // Compare the certificates of all hosts, not only of the members that the command changes. A member that is being repaired has no newer
+    // certificate on its own host, so it would otherwise get an outdated key.
     private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
     {
         bool issuesNewOnes = operation is RenewCertificates or RotateCa;
@@ -90,8 +92,9 @@ internal static class FreshnessRule
                 || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // A setting that differs from the staged topology is an edit that the operator wants to apply. A setting that equals the staged
-    // topology was already applied, so a host with a different value has been changed since.
+    // Finds settings that someone else changed on the hosts. A setting that equals the staging folder's copy of the topology was already
+    // applied, so a different value on a host is newer. A setting that differs from that copy is the operator's own edit, and is not
+    // reported.
     private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
@@ -121,11 +124,13 @@ internal static class FreshnessRule
     {
         Auxiliary or Restore => [],
 
-        // These commands compare the peer URLs themselves, because they also finish their own interrupted runs.
+        // Check only the member names. These commands compare the peer URLs themselves, because they can resume an interrupted member
+        // change.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
             .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
-        // These commands write nothing that names the members. Only their targets must be where the topology says.
+        // These commands write no member list to the hosts, so only the members that they work on must match the topology's names and
+        // addresses.
         Operate or Stop or UninstallCluster or ConfigureKubelet
             => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
         _ => MemberDifferences(facts),

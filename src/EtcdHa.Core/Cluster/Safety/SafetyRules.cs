@@ -20,8 +20,8 @@ internal static class SafetyRules
             ?? FreshnessRule.OfContent(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
 
-    // The quorum guard applies these rules to each member just before it stops or starts. Operations that make other changes before that
-    // point, or that work on several members in turn, are checked here so that they fail early.
+    // Applies NextStartRule before the command changes anything. The quorum guard checks each member only just before it stops or starts,
+    // which is too late for commands that make other changes first or that work on several members in turn.
     private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)
     {
         NextStartRule.Check? check = request.Operation switch

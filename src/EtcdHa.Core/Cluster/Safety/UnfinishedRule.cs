@@ -23,7 +23,8 @@ internal static class UnfinishedRule
             return false;
         }
 
-        // A lost host may have come back. If enough members have the old data, they can be started, and the restore refuses to continue.
+        // Hosts that were considered lost may have come back. If enough of them have the data from before the restore to form a quorum, the
+        // restore no longer counts as in progress: those members can be started instead.
         string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
         return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
             .Any(group => group.Count() >= facts.Quorum);
@@ -58,14 +59,15 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
-        // If the rotation's staging folder is lost, only a new rotation can recover. The operator must request that explicitly: a lost
-        // folder looks like a mistyped path, and the new rotation makes the first one impossible to finish or undo.
+        // If the staging folder of an unfinished CA rotation is lost, only a new rotation can recover. The operator must request it
+        // explicitly, because a lost folder looks like a mistyped path, and the first rotation can then be neither finished nor undone.
         if (request.MayAbandonRotation)
         {
             return null;
         }
 
-        // The rotation's staging folder has the correct certificates for each phase, so most commands work with that folder.
+        // The staging folder of an unfinished CA rotation always has the certificates that the hosts currently need, so most commands are
+        // allowed with that folder.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
@@ -98,7 +100,8 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
     {
-        // The member commands finish or undo their own interrupted runs, and do their own check for other members' interrupted runs.
+        // Allow these commands: they finish or undo an interrupted change of their own member, and check for interrupted changes of other
+        // members themselves.
         if (operation is AddMember or RemoveMember or RepairMember or Restore)
         {
             return null;

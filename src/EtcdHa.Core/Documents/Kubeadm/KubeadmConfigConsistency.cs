@@ -49,8 +49,8 @@ internal static class KubeadmConfigConsistency
     }
 
     /// <summary>
-    /// Returns the longest <c>initial-cluster</c> list. If members were added one at a time, each file lists one more member than the
-    /// previous file.
+    /// Returns the longest <c>initial-cluster</c> list in the members' files. If members were added one at a time, only the file of the
+    /// last added member lists all members.
     /// </summary>
     public static IReadOnlyList<(string Name, MemberUrl Url)> LongestMemberList(IEnumerable<KubeadmMember> members)
         => members.Select(m => m.Cluster).MaxBy(cluster => cluster.Count)!;

@@ -69,7 +69,7 @@ internal static partial class KubeadmConfigImport
         };
     }
 
-    // Vendors append a suffix to the Kubernetes version: v1.27.6+vmware.1, v1.28.4-eks-8cb36c9.
+    // Returns the file's Kubernetes version without a vendor suffix, such as the suffixes in v1.27.6+vmware.1 and v1.28.4-eks-8cb36c9.
     private static string? Release(KubeadmConfigFile file, List<string> warnings)
     {
         string? version = file.Config.KubernetesVersion;

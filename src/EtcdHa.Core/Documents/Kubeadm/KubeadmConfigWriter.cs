@@ -39,7 +39,7 @@ internal static class KubeadmConfigWriter
         return yaml.ToString();
     }
 
-    /// <summary>Rejects a file without InitConfiguration in the API versions for which the kubeadm guide always included it.</summary>
+    /// <summary>Rejects a request to omit InitConfiguration, unless the topology's kubeadm API version is v1beta1 or v1beta2.</summary>
     /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>.</exception>
     public static void CheckShape(EtcdTopology topology, bool clusterConfigurationOnly)
     {
@@ -70,7 +70,7 @@ internal static class KubeadmConfigWriter
         }
     }
 
-    // Topology validation has already rejected settings for which the API version has no field.
+    // Writes ClusterConfiguration. No check is needed here: topology validation has rejected settings that the kubeadm API version lacks.
     private static void Cluster(YamlLines yaml, KubeadmEtcdConfig config)
     {
         Head(yaml, config.ApiVersion, "ClusterConfiguration");

@@ -79,13 +79,16 @@ internal sealed class KubeadmMember
     public IReadOnlyList<string> ServerSans => OtherSans(_file.Config.ServerCertSans);
     public IReadOnlyList<string> PeerSans => OtherSans(_file.Config.PeerCertSans);
 
-    /// <summary>Checks whether an argument contains a URL of this member. No other member can listen on such a URL.</summary>
+    /// <summary>
+    /// Checks whether an etcd argument contains a URL with this member's address or DNS name. Such an argument cannot be shared with other
+    /// members.
+    /// </summary>
     public bool IsNamedIn(EtcdNameValue argument)
         => argument.Value.Split(',').Any(url => MemberUrl.Parse(url.Trim())?.Host is { } host && (host == Address || host == Url.Host));
 
     /// <summary>
-    /// Rejects a file whose arguments differ from those that the topology generates for the member. Differences that etcd does not need
-    /// produce only a warning.
+    /// Rejects a kubeadm configuration file whose etcd arguments differ from the arguments that the topology generates for the member. A
+    /// harmless difference, such as an additional loopback listener, produces only a warning.
     /// </summary>
     public void CheckMatchesTopology(EtcdTopology topology, List<string> warnings)
     {
@@ -110,7 +113,7 @@ internal sealed class KubeadmMember
     // Returns a warning for values that are common in manually built or expanded clusters, but that a topology does not generate.
     private static string? HarmlessDifferenceWarning(string name, string[] values, string expected) => name switch
     {
-        "initial-cluster-state" when values is ["existing"] => "is existing. etcd uses this setting only on a member's first start.",
+        "initial-cluster-state" when values is ["existing"] => "is 'existing'. etcd uses this setting only on a member's first start.",
         "listen-client-urls" or "listen-peer-urls" when values is [var only]
             && MemberUrl.Parse(only) is { Host: "0.0.0.0" or "::" } url && MemberUrl.Parse(expected)! with { Host = url.Host } == url
             => $"is {only}. etcd will listen only on {expected}, as in the kubeadm guide.",

@@ -6,10 +6,10 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 /// <param name="Endpoints">The etcd endpoints. Empty if the control plane uses kubeadm's local etcd.</param>
 internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
 {
-    // kubeadm 1.35 added httpEndpoints for HTTP requests. The list equals endpoints unless someone changed it.
+    // The fields that list etcd endpoints. kubeadm 1.35 added httpEndpoints, which by default has the same values as endpoints.
     private static readonly string[] Lists = ["endpoints", "httpEndpoints"];
 
-    /// <param name="source">The name of the text in error messages.</param>
+    /// <param name="source">The name that error messages use for the origin of the text.</param>
     /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>, <c>KubeadmConfig…</c>: the text is not a kubeadm
     /// configuration.</exception>
     public static ObservedExternalEtcd Read(string text, string source)

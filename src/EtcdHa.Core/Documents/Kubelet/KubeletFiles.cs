@@ -24,7 +24,7 @@ internal static partial class KubeletFiles
     public static IReadOnlyList<string> Arguments(KubeletOptions options, KubeletSettings settings)
         => settings.HasConfigFile ? ["--config=" + options.ConfigPath] : [.. Flags(options, settings)];
 
-    /// <summary>Returns the kubelet argument that shows that the drop-in is in effect.</summary>
+    /// <summary>Returns an argument from the drop-in. If the running kubelet has this argument, the drop-in is in effect.</summary>
     public static string IdentifyingArgument(KubeletOptions options, KubeletSettings settings)
         => Arguments(options, settings).First(a => !a.StartsWith("--address", StringComparison.Ordinal));
 
@@ -35,7 +35,8 @@ internal static partial class KubeletFiles
     /// <returns>The names of flags, directives and fields. Values are never returned, because they may be secrets.</returns>
     public static IEnumerable<string> DroppedSettings(string old, KubeletOptions options, KubeletSettings settings)
     {
-        // A flag and the field that replaced it differ only in hyphens and case, except for the flags listed below.
+        // Ignore hyphens and case, so that a kubelet flag (--cgroup-driver) matches its configuration field (cgroupDriver). Flags without
+        // such a field are listed in "known" below.
         static string Plain(string name) => name.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
         string desired = DropIn(options, settings) + Configuration(options, settings);
         string[] known = ["config", "podmanifestpath", "allowprivileged", "containerruntime", .. Names(desired).Select(Plain)];
@@ -54,7 +55,8 @@ internal static partial class KubeletFiles
             yield return "--allow-privileged=true";
         }
 
-        // The earliest kubeadm guide does not set the cgroup driver. The kubelet's default is cgroupfs.
+        // The kubeadm guide for Kubernetes 1.13 omits --cgroup-driver. In that format, add the flag only if the driver is not the kubelet's
+        // default, cgroupfs.
         if (!isFirst || settings.CgroupDriver != "cgroupfs")
         {
             yield return "--cgroup-driver=" + settings.CgroupDriver;

@@ -6,21 +6,21 @@ namespace EtcdHa.Core.Documents.Kubelet;
 /// <summary>A kubelet minor version, and the versions in which the kubeadm guide or the kubelet's flags changed.</summary>
 internal readonly partial record struct KubeletRelease(int Major, int Minor) : IComparable<KubeletRelease>
 {
-    /// <summary>The version that removed <c>--allow-privileged</c>.</summary>
+    /// <summary>The kubelet version that removed <c>--allow-privileged</c>.</summary>
     public static KubeletRelease WithoutAllowPrivileged { get; } = new(1, 15);
 
-    /// <summary>The first version whose kubeadm guide sets the container runtime endpoint.</summary>
+    /// <summary>The first Kubernetes version whose kubeadm guide sets the container runtime endpoint.</summary>
     public static KubeletRelease GuideWithEndpoint { get; } = new(1, 23);
 
-    /// <summary>The version that removed dockershim. From this version on, Docker needs cri-dockerd.</summary>
+    /// <summary>The kubelet version that removed dockershim. From this version on, Docker needs cri-dockerd.</summary>
     public static KubeletRelease WithoutDockershim { get; } = new(1, 24);
 
     /// <summary>
-    /// The version that removed <c>--container-runtime</c> and added <c>containerRuntimeEndpoint</c> to the configuration file.
+    /// The kubelet version that removed <c>--container-runtime</c> and added <c>containerRuntimeEndpoint</c> to the configuration file.
     /// </summary>
     public static KubeletRelease WithoutContainerRuntime { get; } = new(1, 27);
 
-    /// <summary>The first version that uses the cgroup driver reported by the runtime (KubeletCgroupDriverFromCRI is GA).</summary>
+    /// <summary>The first kubelet version that uses the cgroup driver reported by the runtime (KubeletCgroupDriverFromCRI is GA).</summary>
     public static KubeletRelease WithDriverFromRuntime { get; } = new(1, 34);
 
     /// <summary>The first version in which the kubelet exits on a cgroup v1 host, unless <c>failCgroupV1</c> is false.</summary>

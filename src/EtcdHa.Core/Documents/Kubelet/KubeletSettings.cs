@@ -1,7 +1,7 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>The resolved kubelet settings for one host. The defaults follow the kubeadm guide.</summary>
-/// <param name="Generation">The generation of the kubeadm guide to follow. Never <see cref="EtcdKubeletGeneration.Auto"/>.</param>
+/// <param name="Generation">The kubelet configuration format. Never <see cref="EtcdKubeletGeneration.Auto"/>.</param>
 /// <param name="Release">The kubelet's minor version; null when it is not known.</param>
 /// <param name="CgroupDriver">The cgroup driver, <c>systemd</c> or <c>cgroupfs</c>.</param>
 /// <param name="ContainerRuntimeEndpoint">The container runtime's socket, <c>unix://…</c>, or null for dockershim or the kubelet's
@@ -24,7 +24,7 @@ internal sealed record KubeletSettings(
     /// <summary>The path of the kubelet binary on the host.</summary>
     public string Program { get; init; } = GuideProgram;
 
-    /// <summary>The runtime behind the endpoint; null when none was found.</summary>
+    /// <summary>The container runtime that listens on <see cref="ContainerRuntimeEndpoint"/>; null if no runtime was found.</summary>
     public EtcdContainerRuntime? Runtime { get; init; }
 
     public IReadOnlyList<string> Warnings { get; init; } = [];

@@ -1,14 +1,17 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// Chooses a host's kubelet settings from the requested options and the host's facts. Rejects combinations that cannot work.
+/// Chooses a host's kubelet settings from the requested options and the host's facts. Rejects options that cannot work with the host's
+/// kubelet version or container runtime.
 /// </summary>
 internal static class KubeletSettingsResolver
 {
-    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If null or unparsable, the topology's version is used.</param>
+    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If null or unparsable, the topology's Kubernetes version is
+    /// used.</param>
     /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c>, <c>KubeletFieldUnsupported</c>: this kubelet does not support the
-    /// generation. Also <c>KubeletSettingUnsupported</c>, <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>,
-    /// <c>ContainerdCriDisabled</c>, <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and <c>CgroupDriverMismatch</c>.</exception>
+    /// requested configuration format. Also <c>KubeletSettingUnsupported</c>, <c>ContainerRuntimeAmbiguous</c>,
+    /// <c>ContainerRuntimeEndpointInvalid</c>, <c>ContainerdCriDisabled</c>, <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and
+    /// <c>CgroupDriverMismatch</c>.</exception>
     public static KubeletSettings Decide(
         string host, KubeletOptions options, string? kubeletVersion, string topologyVersion, IReadOnlyList<ObservedRuntime> found)
     {
@@ -83,8 +86,8 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    // Docker includes its own containerd. Up to 1.23, kubeadm preferred Docker when both were present.
-    // If cri-dockerd is present, Docker does not count as a separate runtime.
+    // Docker includes its own containerd. If both are present, prefer Docker up to Kubernetes 1.23, as kubeadm did. If cri-dockerd is
+    // present, Docker does not count as a separate runtime.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;

@@ -55,7 +55,7 @@ internal static partial class RuntimeFacts
             : version is null ? config.Version == 1 : version < WithNewRuntimes;
         bool isRefused = hasFlag && !isFirstType;
 
-        // Before containerd 1.5, "containerd config dump" omits the runtime options.
+        // Before containerd 1.5, "containerd config dump" omits the runtime options, so fall back to the configuration file.
         bool isSystemd = hasFlag || (config.SystemdCgroup ?? written?.SystemdCgroup) is true;
         string driver = isSystemd ? Systemd : Cgroupfs;
         return new(EtcdContainerRuntime.Containerd, socket, driver, version, !config.IsDisabled && !isRefused)

@@ -10,7 +10,8 @@ namespace EtcdHa.Core.Documents.Pki;
 /// </summary>
 /// <remarks>
 /// The comment on each leaf and CA check names the function in Go's crypto/x509 (1.24) that makes etcd reject the same problem, or says
-/// "EtcdHa only". Path length is not checked: the CA signs leaf certificates directly, and <c>isValid</c> counts only intermediates.
+/// that only EtcdHa checks it. Path length is not checked: the CA signs leaf certificates directly, and Go's <c>isValid</c> counts only
+/// intermediates.
 /// </remarks>
 internal static class CertificateChecks
 {
@@ -34,15 +35,22 @@ internal static class CertificateChecks
 
         string?[] findings =
         [
-            ValidityProblem(certificate, now), // isValid: Expired
-            certificate.Extensions.IsCa ? "the certificate is a CA, not a leaf certificate" : null, // EtcdHa only
-            WhyNotSignedBy(certificate, caPem), // CheckSignatureFrom, checkSignature; checkNameConstraints
-            WrongKey(certificate, key), // X509KeyPair, of crypto/tls
-            WrongAlgorithm(certificate, expected), // parsePublicKey for curves; otherwise EtcdHa only
-            UnsupportedExtensionProblem(certificate.Extensions), // processExtensions; isValid: UnhandledCriticalExtension
-            // EtcdHa only
+            // Go checks the validity period in isValid.
+            ValidityProblem(certificate, now),
+            // Only EtcdHa requires that a leaf certificate is not a CA.
+            certificate.Extensions.IsCa ? "the certificate is a CA, not a leaf certificate" : null,
+            // Go checks the signer in CheckSignatureFrom, checkSignature and checkNameConstraints.
+            WhyNotSignedBy(certificate, caPem),
+            // Go checks that the key matches the certificate in X509KeyPair of crypto/tls.
+            WrongKey(certificate, key),
+            // Go rejects unsupported curves in parsePublicKey. Only EtcdHa has further rules for the key algorithm.
+            WrongAlgorithm(certificate, expected),
+            // Go rejects unknown critical extensions in processExtensions and isValid.
+            UnsupportedExtensionProblem(certificate.Extensions),
+            // Only EtcdHa checks the common name.
             certificate.CommonName == profile.CommonName ? null : $"common name is '{certificate.CommonName}', not '{profile.CommonName}'",
-            .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false), // VerifyHostname; checkChainForKeyUsage
+            // Go checks the SANs in VerifyHostname, and the extended key usage in checkChainForKeyUsage.
+            .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false),
         ];
         return [.. findings.OfType<string>()];
     }
@@ -55,8 +63,9 @@ internal static class CertificateChecks
             ? ProfileComparison.Differences(certificate.Extensions, profile, isStrict: true) : [];
 
     /// <summary>
-    /// Returns a description of each problem with a certificate request. The list is empty if the request is valid. This is stricter than
-    /// the certificate check, because a CA would sign even a request with the organization of another Kubernetes version.
+    /// Returns a description of each problem with a certificate request. The list is empty if the request is valid. Unlike
+    /// <see cref="CheckLeaf"/>, this method requires the exact subject, SANs and usages of the profile, because a CA would sign a wrong
+    /// request too.
     /// </summary>
     public static IReadOnlyList<string> CheckRequest(string requestPem, CertificateKey key, CertificateProfile profile)
     {
@@ -88,34 +97,34 @@ internal static class CertificateChecks
             return [new CertificateFinding(EtcdError.CertificateUnreadable, problem!)];
         }
 
-        // Go checks the extended key usage of every certificate in a chain, including the root.
+        // Go checks the extended key usage of every certificate in a chain, so the CA must allow serverAuth and clientAuth too.
         ExtensionValues extensions = certificate.Extensions;
         IReadOnlyList<string> uses = extensions.ExtendedKeyUsages;
         bool allowsUse = uses.Count == 0 || uses.Contains(Oids.AnyExtendedKeyUsage)
             || (uses.Contains(Oids.ServerAuth) && uses.Contains(Oids.ClientAuth));
         CertificateFinding?[] findings =
         [
-            // CheckSignatureFrom: ConstraintViolationError
+            // Go's CheckSignatureFrom rejects a signer that is not a CA or may not sign certificates (ConstraintViolationError).
             !extensions.IsCa ? new(EtcdError.CertificateNotCa, "the certificate is not a certificate authority")
                 : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
                     ? new(EtcdError.CertificateNotCa, "the key usage does not allow signing certificates")
                 : null,
-            // checkChainForKeyUsage
+            // Go checks the extended key usage in checkChainForKeyUsage.
             allowsUse ? null : new(EtcdError.CertificateNotCa, "the extended key usage does not allow serverAuth and clientAuth"),
-            // processExtensions; isValid: UnhandledCriticalExtension
+            // Go rejects unknown critical extensions in processExtensions and isValid.
             UnsupportedExtensionProblem(extensions) is { } unknown ? new(EtcdError.CertificateNotCa, unknown) : null,
-            // ParseCertificate, called by etcd's tlsutil.NewCertPool
+            // etcd's tlsutil.NewCertPool parses every certificate in the CA file with Go's ParseCertificate.
             .. CertificateDocument.ReadAll(certificatePem).Select(BundleEntryProblem),
-            // parsePublicKey for curves; otherwise EtcdHa only
+            // Go rejects unsupported curves in parsePublicKey. Only EtcdHa has further rules for the key algorithm.
             certificate.HasUnsupportedKey || certificate.IsWeak
                 ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
-            // EtcdHa only: etcd never reads a CA's key
+            // Only EtcdHa checks the CA's private key. etcd never reads that key.
             key is null ? null
                 : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
                 : certificate.HasUnsupportedKey || certificate.BelongsTo(key.PublicKeyInfo) ? null
                 : new(EtcdError.CertificateKeyMismatch, "the key belongs to another certificate"),
-            // isValid: Expired
+            // Go checks the validity period in isValid.
             ValidityProblem(certificate, now) is { } time
                 ? new(now > certificate.NotAfter ? EtcdError.CertificateExpired : EtcdError.CertificateNotYetValid, time)
                 : null,
@@ -143,8 +152,7 @@ internal static class CertificateChecks
         => time.ToUniversalTime().ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// Returns the reason why certificates with these profiles would be rejected even if the CA signed them, or null if they would be
-    /// accepted.
+    /// Returns a message if the CA's name constraints forbid a SAN in these certificate profiles. Returns null if all SANs are allowed.
     /// </summary>
     public static string? NameConstraintViolation(string caPem, IEnumerable<CertificateProfile> profiles)
         => CertificateDocument.TryRead(caPem, out _) is { } ca
@@ -167,7 +175,7 @@ internal static class CertificateChecks
             : new(EtcdError.CertificateUnreadable, $"etcd cannot read certificate {index + 1} in the file, which "
                 + (certificate is null ? "is damaged" : $"has a key on {certificate.UnknownCurve}"));
 
-    // Both bounds are inclusive, as in Go.
+    // As in Go, a certificate is still valid exactly at NotBefore and at NotAfter.
     private static string? ValidityProblem(CertificateDocument certificate, DateTimeOffset now)
         => now > certificate.NotAfter ? $"expired on {Time(certificate.NotAfter)}"
             : now < certificate.NotBefore ? $"not valid before {Time(certificate.NotBefore)}"

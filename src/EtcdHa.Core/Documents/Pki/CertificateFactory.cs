@@ -101,7 +101,7 @@ internal static class CertificateFactory
         byte[] bits = info.ReadBitString(out _);
         return hash switch
         {
-#pragma warning disable CA5350 // An identifier, not a protection: RFC 5280 and kubeadm up to 1.34 use SHA-1 for it.
+#pragma warning disable CA5350 // The hash only identifies the key and protects nothing. RFC 5280 and kubeadm up to 1.34 use SHA-1.
             SubjectKeyIdentifierHash.Sha1 => SHA1.HashData(bits),
 #pragma warning restore CA5350
             SubjectKeyIdentifierHash.TruncatedSha256 => SHA256.HashData(bits)[..20],

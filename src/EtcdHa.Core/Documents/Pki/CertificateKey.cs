@@ -12,7 +12,10 @@ internal sealed class CertificateKey
         Problem = problem;
     }
 
-    /// <summary>A placeholder for a key that was not inspected. Other code checks whether that key matches the certificate.</summary>
+    /// <summary>
+    /// A placeholder for a private key that was not read. With this value, <see cref="CertificateChecks.CheckLeaf"/> does not check that
+    /// the key matches the certificate.
+    /// </summary>
     public static CertificateKey NotInspected { get; } = new(null, null);
 
     /// <summary>The DER-encoded SubjectPublicKeyInfo, or null if the key cannot be read.</summary>

@@ -11,7 +11,8 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
     /// </summary>
     public static readonly TimeSpan ExpiryWarningPeriod = TimeSpan.FromDays(30);
 
-    /// <param name="place">The result row with only the certificate's location set. This method fills in the rest.</param>
+    /// <param name="place">A status object with only the certificate's location set. This method returns a copy with the other fields
+    /// filled in.</param>
     /// <param name="pem">The file's content, or the chain that a server presented. Intermediates may follow the certificate.</param>
     /// <param name="caPem">The content of the CA file, or null if the certificate is the CA or no CA file was found.</param>
     /// <param name="profile">The profile with the required SANs, or null to skip the SAN check.</param>

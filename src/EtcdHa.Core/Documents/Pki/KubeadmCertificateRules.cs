@@ -24,7 +24,7 @@ internal sealed record KubeadmCertificateRules
     /// </summary>
     public required string? ClientOrganization { get; init; }
 
-    /// <summary>Whether the CA has its own name as a DNS SAN: since 1.22 (kubernetes/kubernetes#100324).</summary>
+    /// <summary>Whether the CA has its own name as a DNS SAN. True since Kubernetes 1.22 (kubernetes/kubernetes#100324).</summary>
     public required bool CaHasDnsSan { get; init; }
 
     /// <summary>
@@ -82,7 +82,7 @@ internal sealed record KubeadmCertificateRules
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>.</exception>
     public static KubeadmCertificateRules Of(EtcdTopology topology) => Of(KubernetesVersion.Parse(topology.KubernetesVersion));
 
-    // Checks for a change that was introduced in one minor version and backported to patch releases of older minor versions.
+    // Checks whether a Kubernetes version has a change that was introduced in one minor version and backported to older minor versions.
     private static bool IsSince(KubernetesVersion version, int first, params (int Minor, int Patch)[] backports)
         => version.IsSince(first) || backports.Any(b => version.Major == 1 && version.Minor == b.Minor && version.Patch >= b.Patch);
 }

@@ -30,7 +30,8 @@ internal static class KubeadmCertificates
     public const string ApiServerClientName = "apiserver-etcd-client";
 
     /// <summary>
-    /// Base names of the certificates that etcd accepts as client certificates. The first exists on every host that kubeadm set up.
+    /// Base names of the certificates that etcd accepts as client certificates. The healthcheck client certificate is first, and exists on
+    /// every host that kubeadm set up.
     /// </summary>
     public static IReadOnlyList<string> ClientNames { get; } = [HealthcheckClientName, ApiServerClientName, ServerName];
 

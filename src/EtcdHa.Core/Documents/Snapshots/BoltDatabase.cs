@@ -11,14 +11,15 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal sealed class BoltDatabase
 {
-    // bbolt puts up to four entries on one page regardless of their size, and etcd recommends at most 10 MiB per request.
+    // The largest page size to accept. bbolt puts up to four entries of any size on one page, and etcd recommends at most 10 MiB per
+    // request.
     private const int MaxPageLength = 48 << 20;
 
-    // A branch page holds only keys, each at most 32 KiB, and has at least two children.
+    // The largest branch page size to accept. A branch page is small, because it holds only keys of at most 32 KiB each.
     private const int MaxBranchLength = 1 << 20;
     private const int MaxTreeDepth = 32;
 
-    // etcd uses ten buckets.
+    // etcd uses ten buckets, so a database that exceeds this limit is not an etcd database.
     private const int MaxBuckets = 100;
 
     private readonly Stream _stream;

@@ -93,7 +93,7 @@ internal ref struct BoltPage
         };
     }
 
-    // Each element's bytes must follow those of the previous element, so that even a corrupt page is read only once.
+    // Rejects an element that overlaps the previous element, so that no byte is read twice, even in a corrupt page.
     private ReadOnlySpan<byte> Take(long start, uint length)
     {
         if (start < _end || start + length > Bytes.Length)

@@ -54,7 +54,8 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // Skip the entries that compaction removes, even if they are still in the file. If there are no keys, none are skipped.
+            // Like etcd, leave out of the hash the entries that compaction removes, even if they are still in the file. Outdated entries
+            // are not left out if the database has no keys.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);

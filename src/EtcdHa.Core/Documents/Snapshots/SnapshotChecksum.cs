@@ -5,10 +5,11 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <summary>Verifies the SHA-256 checksum that <c>etcdctl snapshot save</c> appends to a snapshot.</summary>
 internal static class SnapshotChecksum
 {
-    // A database's size is a multiple of this, so 32 extra bytes are a checksum (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
+    // A database's size is a multiple of 512 bytes, so a file with 32 more bytes ends with a checksum (etcd:
+    // etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private const int SectorLength = 512;
 
-    // The most empty transactions to allow for. etcdutl hashkv commits one or two.
+    // The maximum number of empty transactions that a tool may have committed to the snapshot file. etcdutl hashkv commits one or two.
     private const int MaxTransactions = 4;
 
     /// <returns>The SHA-256 of the whole file in lower-case hex, and the problem with the appended checksum (null if it matches).</returns>

@@ -27,7 +27,7 @@ internal sealed class SnapshotContent
     /// <summary>Reads the whole database once.</summary>
     /// <param name="file">A seekable stream with the snapshot.</param>
     /// <param name="snapshot">The facts that are already known about the snapshot.</param>
-    /// <returns>A copy of <paramref name="snapshot"/> with the facts that one pass provides.</returns>
+    /// <returns>A copy of <paramref name="snapshot"/> with the facts from the database added.</returns>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public static EtcdSnapshot Read(Stream file, EtcdSnapshot snapshot, CancellationToken cancellationToken)
     {

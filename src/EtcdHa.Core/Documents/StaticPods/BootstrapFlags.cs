@@ -21,7 +21,7 @@ internal static class BootstrapFlags
             return desired;
         }
 
-        // If only a comment or the formatting differs, the file is rewritten in its own flag order, and the pod keeps running.
+        // Use the flag order of the host's manifest, so that rewriting only a comment or the formatting does not restart the pod.
         string ordered = FlagOrder.Like(desired, found);
         return (topology.ClusterId is null ? InitialClusterState.AreEquivalent(ordered, found) : AreEquivalent(desired, found)) ? found
             : ManifestDifference.IsSamePod(ordered, found) ? ordered

@@ -81,7 +81,7 @@ internal sealed class EtcdCommandLine
         }
     }
 
-    // Any value that is not false in Go or YAML counts as true, including a variable that is expanded later.
+    // Treats a flag value as true unless it is empty or Go or YAML reads it as false. An unexpanded variable therefore counts as true.
     private static bool IsOn(string? value)
         => value?.ToUpperInvariant() is not (null or "" or "0" or "F" or "FALSE" or "N" or "NO" or "OFF");
 

@@ -143,13 +143,13 @@ internal sealed class EtcdPodWriter
             }
             else if (variable.Value.Length > 0)
             {
-                // The Kubernetes API type omits an empty value.
+                // Write only a non-empty value, because kubeadm's serializer omits an empty value.
                 Value("      value: ", variable.Value);
             }
         }
     }
 
-    // Follows kubeadm's util/staticpod.
+    // Writes the liveness probe as kubeadm's util/staticpod does.
     private void LivenessProbe(EtcdPodSpec spec)
     {
         // Without a startup probe, the liveness probe needs a longer initial delay and uses the Kubernetes default period.
@@ -228,7 +228,7 @@ internal sealed class EtcdPodWriter
 
     private void Lines(string lines) => _text.Append(lines).Append('\n');
 
-    // The Kubernetes API type omits a field whose value is zero.
+    // Writes a numeric field unless the value is zero, because kubeadm's serializer omits such a field.
     private void Number(string field, int number)
     {
         if (number != 0)

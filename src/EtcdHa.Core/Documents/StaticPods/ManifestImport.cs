@@ -56,7 +56,7 @@ internal static class ManifestImport
             }
             catch (EtcdTopologyException e)
             {
-                // Keep trying, because another version may support the rejected setting.
+                // Try the next candidate, because another Kubernetes or kubeadm API version may support the rejected setting.
                 refusal ??= e;
             }
         }
@@ -77,8 +77,8 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Returns the candidate versions: every kubeadm version that installs this image (if none does, the newest patch of each minor
-    // version), plus the versions found on the hosts.
+    // Returns the Kubernetes versions to try: every version whose kubeadm installs this etcd image, plus the versions found on the hosts.
+    // If no kubeadm installs the image, the newest patch release of each Kubernetes minor version is tried.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -101,7 +101,8 @@ internal static class ManifestImport
     private static IEnumerable<string> Apis(KubernetesRelease release, ObservedSettings settings)
         => settings.KubeadmApiVersion is { } api && release.ApiVersions.Contains(api) ? [api] : release.ApiVersions.Reverse();
 
-    // Up to v1beta3, the configuration has no fields for the key algorithm and the validity periods.
+    // Builds the cluster-wide kubeadm configuration. The key algorithm and validity periods are set only for v1beta4, because older API
+    // versions have no such fields.
     private static KubeadmEtcdConfig Common(ObservedSettings settings, KubernetesVersion version, string api)
     {
         var config = new KubeadmEtcdConfig { ApiVersion = api, KubernetesVersion = version.ToString() };
@@ -121,7 +122,8 @@ internal static class ManifestImport
             : throw Unrepresentable(member, "image", pod.Image ?? "", "repository/etcd:tag");
     }
 
-    // Returns the members in etcd's member list, ordered as in the longest initial-cluster. That flag differs in an expanded cluster.
+    // Returns the name and peer URL of each member, in the order of the longest initial-cluster flag. The flag differs between members if
+    // members were added later.
     private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods)
     {
         string[] order = pods.Select(p => p.Flags.LastOrDefault(f => f.Name == InitialCluster)?.Value.Split(',') ?? [])
@@ -193,15 +195,15 @@ internal static class ManifestImport
 
         private string? DataDirectory()
         {
-            // The running etcd has the expanded value of a flag that contains a variable.
+            // If --data-dir in the manifest contains a variable, take the expanded value from the running etcd process.
             string? directory = SettingOf(Member, Pod, "data-dir");
             directory = directory?.Contains('$', StringComparison.Ordinal) == true ? Member.Settings?["data-dir"] ?? directory : directory;
             return directory is null || PodVolumes.IsOnHost(directory) ? directory
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // A flag that equals a kubeadm default is an extra argument only if it is repeated or appears among the extra arguments. Newer
-        // kubeadm versions put extra arguments after the sorted defaults. In any other flag order, the position has no meaning.
+        // Returns the manifest's flags that become extra arguments in the topology. A flag that equals a kubeadm default is included only
+        // if it is repeated, or if it comes after the sorted defaults, where newer kubeadm versions put extra arguments.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -241,7 +243,8 @@ internal static class ManifestImport
         private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
             && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
-        // Removes the SANs that kubeadm adds by default. SANs that all members share go last, as in a generated configuration.
+        // Returns the SANs without those that kubeadm adds by default. SANs that all members share go last, as in a generated
+        // configuration.
         private string[] Own(IReadOnlyList<string> names) =>
         [
             .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))

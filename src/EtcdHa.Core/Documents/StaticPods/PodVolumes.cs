@@ -62,8 +62,8 @@ internal sealed class PodVolumes
     }
 
     /// <summary>
-    /// Returns the value of an etcd flag, as a host path if the flag names a file or a directory. A data directory outside the volumes gets
-    /// a suffix, so that it never equals a host path.
+    /// Returns the value of an etcd flag, as a host path if the flag names a file or a directory. If the data directory is not in a
+    /// hostPath volume, "(inside the container only)" is appended, so that the result never equals a host path.
     /// </summary>
     public string Resolve(string flag, string value)
     {

@@ -10,7 +10,8 @@ internal sealed record StagedKey(string Sha256, CertificateKey Key);
 /// The expected content of the files that the kubeadm guide lists for a member's host. A value is null or absent if the staging folder no
 /// longer has the file.
 /// </summary>
-/// <param name="IncludesCaKey">Whether the host must have the CA key, or may have it.</param>
+/// <param name="IncludesCaKey">Whether the CA key is expected on the host. If <see cref="IsCaKeyOptional"/> is true, the key may also be
+/// absent.</param>
 /// <param name="CaSha256">SHA-256 of the staged ca.crt, lower-case hex.</param>
 internal sealed record ExpectedFiles(
     string? StagingPath,

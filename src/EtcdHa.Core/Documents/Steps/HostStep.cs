@@ -18,7 +18,7 @@ internal abstract record HostStep
     public abstract string Action { get; }
     public abstract string Target { get; }
 
-    /// <summary>The effect of this step on an etcd member that is running on the host.</summary>
+    /// <summary>The effect that changing this file, directory or unit has on an etcd member that is running on the host.</summary>
     public virtual StepEffect Effect { get; init; }
 }
 
@@ -74,7 +74,9 @@ internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, strin
     public bool Matches(string? sha256) => sha256 is not null && (sha256 == Sha256 || sha256 == EquivalentSha256);
 }
 
-/// <summary>A planned file whose content is generated later in the same run. This step is only compared, never applied.</summary>
+/// <summary>
+/// A planned file whose content the cmdlet has not generated yet. This step is only compared with the host, never applied.
+/// </summary>
 /// <param name="Owner"><see cref="HostStep.RootOwner"/> or <see cref="HostStep.SshUserOwner"/>.</param>
 internal sealed record PendingFileStep(string Path, string Owner, int Mode) : HostStep
 {
@@ -83,8 +85,8 @@ internal sealed record PendingFileStep(string Path, string Owner, int Mode) : Ho
 }
 
 /// <summary>
-/// Moves a member's data aside by renaming it with a timestamp. Whether this is needed depends on which cluster and member own the data, so
-/// a comparison always reports this step as unchanged.
+/// Moves a member's data aside by renaming its directory with a timestamp. <see cref="StepComparer"/> always reports this step as
+/// unchanged, because the need for the move depends on which cluster and member own the data.
 /// </summary>
 /// <param name="DataDirectory">The data directory. Its <c>member</c> subdirectory is moved.</param>
 /// <param name="LogDirectory">The write-ahead log directory. It is also moved if it is outside the data directory.</param>

@@ -15,7 +15,7 @@ internal sealed record StagedFile(string RelativePath, ReadOnlyMemory<byte> Cont
 /// <param name="Content">The file's content, or null if it has not been generated yet.</param>
 internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Content);
 
-/// <summary>Builds the host steps for each section of the kubeadm guide.</summary>
+/// <summary>Builds the desired files, directories and units (<see cref="HostStep"/>) for each section of the kubeadm guide.</summary>
 internal static class MemberSteps
 {
     /// <summary>The path of the kubeadm configuration in the SSH user's home directory, as in the kubeadm guide.</summary>
@@ -29,8 +29,8 @@ internal static class MemberSteps
     internal const int PrivateFileMode = 0x180; // 0600
 
     /// <summary>
-    /// Returns the steps for "Configure the kubelet to be a service manager for etcd": the drop-in, the KubeletConfiguration (if the
-    /// generation uses one) and the running unit.
+    /// Returns the steps for the kubeadm guide's section "Configure the kubelet to be a service manager for etcd": the drop-in, the
+    /// KubeletConfiguration (unless the kubelet is configured only by flags) and the running unit.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: a path is not an absolute file path.</exception>
     public static IReadOnlyList<HostStep> KubeletService(KubeletOptions options, KubeletSettings settings)
@@ -84,7 +84,7 @@ internal static class MemberSteps
         ];
     }
 
-    /// <summary>Returns the step that writes kubeadmcfg.yaml.</summary>
+    /// <summary>Returns the <see cref="FileStep"/> that writes kubeadmcfg.yaml.</summary>
     internal static FileStep KubeadmConfig(string text)
         => new(KubeadmConfigPath, Utf8(text), HostStep.SshUserOwner, FileMode, "~")
         {
@@ -119,7 +119,7 @@ internal static class MemberSteps
     internal static string WalDirectory(EtcdTopology topology, EtcdMember member)
         => member.ExtraValue(topology, "wal-dir") ?? UnixPath.Join(topology.DataDirectory, "member/wal");
 
-    /// <summary>Returns the step that writes the static pod manifest.</summary>
+    /// <summary>Returns the <see cref="FileStep"/> that writes the static pod manifest.</summary>
     internal static FileStep Manifest(string text)
         => new(ManifestPath, Utf8(text), HostStep.RootOwner, PrivateFileMode, UnixPath.Parent(EtcdTopology.DefaultManifestDirectory))
         {

@@ -15,7 +15,7 @@ internal enum StepDifference
     Mode = 16,
 }
 
-/// <summary>The result of comparing a step with the actual state of a host.</summary>
+/// <summary>The result of comparing the desired state of a file, directory or systemd unit with the actual state on a host.</summary>
 /// <param name="Owner">The desired owner as <c>user:group</c> on this host, or null for a unit.</param>
 /// <param name="Reason">The reason for the change. Empty if no change is needed.</param>
 internal sealed record StepChange(HostStep Step, string Path, string? Owner, EtcdChange Change, string Reason)
@@ -35,13 +35,13 @@ internal sealed record StepChange(HostStep Step, string Path, string? Owner, Etc
     /// <summary>The backup path, in the same directory, for the file that is replaced. Null if no backup is kept.</summary>
     public string? BackupPath { get; init; }
 
-    /// <summary>The ways in which the path differs from its desired state. None for a unit.</summary>
+    /// <summary>The ways in which the path differs from its desired state. None for a systemd unit.</summary>
     public StepDifference Difference { get; init; }
 
     /// <summary>Whether the file is created or its content changes. False if only the owner or mode changes.</summary>
     internal bool ChangesContent => (Difference & (StepDifference.Absent | StepDifference.Kind | StepDifference.Content)) != 0;
 
-    /// <summary>The desired mode in octal, or null for a unit.</summary>
+    /// <summary>The desired file mode in octal, or null for a systemd unit.</summary>
     internal string? Mode => Step switch
     {
         FileStep file => Octal(file.Mode),

@@ -1,7 +1,8 @@
 namespace EtcdHa.Core.Documents.Steps;
 
 /// <summary>
-/// Computes what applying steps to a host would change. It has no side effects, so plans, runs and drift checks all use it.
+/// Computes what applying a list of <see cref="HostStep"/> items would change on a host. This class has no side effects, so it is used to
+/// build plans, to apply changes and to detect drift.
 /// </summary>
 internal static class StepComparer
 {
@@ -43,7 +44,7 @@ internal static class StepComparer
         return Change(step, step.Path, HostStep.RootOwner, step.Mode, found, difference);
     }
 
-    // A file that is generated in this run has no hash yet, so its content always counts as different.
+    // A file that the cmdlet has not generated yet has no hash (sha256 is null), so its content always counts as different.
     private static StepChange Compare(HostStep step, string desiredPath, string desiredOwner, int mode, HostState state, string? sha256)
     {
         PathState found = state.Paths[desiredPath];
@@ -57,7 +58,7 @@ internal static class StepComparer
             _ => Differences(found, owner, mode, sha256 ?? "pending"),
         };
         StepChange change = Change(step, path, owner, mode, found, difference);
-        return sha256 is null && difference.HasFlag(StepDifference.Content) ? change with { Reason = "regenerated in this run" } : change;
+        return sha256 is null && difference.HasFlag(StepDifference.Content) ? change with { Reason = "file will be regenerated" } : change;
     }
 
     private static StepChange Compare(UnitStep step, HostState state, List<StepChange> before)

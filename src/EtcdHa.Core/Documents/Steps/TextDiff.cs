@@ -25,19 +25,19 @@ internal static partial class TextDiff
             .Select(line => line[0] == '@' ? $"{Header(line)}\n" : $"{line[0]}{WithoutSecret(line[1..])}\n"));
     }
 
-    // diff(1) and patch(1) put an empty text at line 0, and DiffPlex puts it at line 1.
+    // Corrects the hunk header for an empty text, which starts at line 0 in diff(1) and patch(1), but at line 1 in DiffPlex.
     private static string Header(string line)
         => line.Replace("-1,0 ", "-0,0 ", StringComparison.Ordinal).Replace("+1,0 ", "+0,0 ", StringComparison.Ordinal);
 
-    // DiffPlex would show the line end of the last line as one more line.
+    // Removes the final line ending, which DiffPlex would show as an extra line.
     private static string Normalize(string text)
     {
         text = text.Replace("\r\n", "\n", StringComparison.Ordinal);
         return text.EndsWith('\n') ? text[..^1] : text;
     }
 
-    // A hand-written kubeadm configuration may contain join tokens and keys; a generated one never does. initialClusterToken is not secret.
-    // A drop-in may also contain secrets: a proxy password, an environment variable or an HTTP header.
+    // Hides secrets in a line of the diff. A hand-written kubeadm configuration may contain join tokens and keys. A drop-in may contain a
+    // proxy password, a secret environment variable or an HTTP header. initialClusterToken is not a secret.
     private static string WithoutSecret(string line) => Assigned().Replace(Secret().Replace(line, "$1(hidden)"), "(hidden)");
 
     [GeneratedRegex(

@@ -79,7 +79,8 @@ internal sealed class BackupFiles(string snapshotPath)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The caller's error tells the user where the snapshot is, so it must not be replaced by this one.
+            // Ignore the failure to write the marker file. The caller is about to throw a more useful error, which says where the snapshot
+            // is.
         }
     }
 
@@ -109,7 +110,7 @@ internal sealed class BackupFiles(string snapshotPath)
         }
     }
 
-    /// <summary>Reads the backup. Returns null if the snapshot or its record is missing.</summary>
+    /// <summary>Reads the backup's description from its files. Returns null if the snapshot or backup.json is missing.</summary>
     public EtcdBackup? Read()
     {
         string? path = new[] { snapshotPath, EncryptedPath }.FirstOrDefault(File.Exists);
@@ -189,7 +190,7 @@ internal sealed class BackupFiles(string snapshotPath)
         return Convert.ToHexString(SHA256.HashData(file)).ToLowerInvariant();
     }
 
-    // A CMS-encrypted file is always longer than its plain content.
+    // Checks whether the encrypted file is long enough to hold the whole snapshot. CMS encryption always makes a file longer.
     private static bool CanHold(long encryptedLength, EtcdBackup backup) => encryptedLength > backup.Length;
 
     private static bool DeleteFolder(string folder)

@@ -11,10 +11,10 @@ internal sealed class BackupSchedule(ClusterContext context)
 {
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(1);
 
-    // A host that is down must not hold up the command for long.
+    // How long to wait for a host's backup status. It is short, so that a host that is down does not hold up the command.
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
 
-    // Longer than systemd's timeout for one backup.
+    // How long to wait for a host to take a backup. It exceeds the backup service's own systemd timeout.
     private static readonly TimeSpan BackupTime = TimeSpan.FromMinutes(31);
 
     /// <summary>Queries each host once for the status of its scheduled backups. Changes nothing.</summary>
@@ -119,7 +119,8 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
 
-        // Only the leader's host takes backups, so the recent ones may be on the host that left.
+        // Take a backup now if no remaining host has a recent one. Only the leader's host takes backups, and that host may have just left
+        // the cluster.
         using var patience = new CancellationTokenSource(QueryTime);
         EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, patience.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
@@ -162,7 +163,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         return [.. changed];
     }
 
-    // The leader's host runs first, so that the others find its backup and do not take their own.
+    // Starts the backup service on the hosts now. The leader's host goes first, so that the other hosts find its backup and do not take
+    // their own.
     private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdMember> followers = [];

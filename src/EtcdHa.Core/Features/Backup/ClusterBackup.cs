@@ -92,7 +92,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Backup times have a resolution of one second. The host reads the revision for the file name before it takes the snapshot.
+            // Skip a backup that was already downloaded. The time alone is ambiguous, because its resolution is one second, so compare
+            // revisions too. A downloaded snapshot can have a higher revision than its file name on the host, which is chosen before the
+            // snapshot is taken.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -184,7 +186,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Gives a downloaded backup its final name. After a failure the snapshot is kept, because the cluster may not survive to give another.
+    // Moves a downloaded backup from its temporary folder to its final name. If that fails, the snapshot is not deleted, because the
+    // cluster may be lost before another snapshot can be taken.
     private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
     {
         string snapshot = Path.Combine(part, SnapshotName);
@@ -248,8 +251,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // An unhealthy member may have stale data, so use it only if this snapshot is damaged. If only two members are healthy and
-                // their data differs, there is no majority, so keep the leader's snapshot.
+                // Try the next member if this snapshot is damaged. Also try it if this snapshot differs from the other members' data, but
+                // only if the next member is healthy and more than two members are healthy. With two, no majority shows whose data is
+                // correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))

@@ -91,17 +91,17 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected")
         {
-            // The first pass of a rollback restores access for clients, so this check must not block it.
+            // A rollback does not check for unknown clients up front, because its first pass (trust both CAs) restores their access.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // A host that was added to the topology after the first pass still has only one CA.
+        // Copy the CAs again, because a control plane host that was added to the topology after the TrustBoth pass still has only one CA.
         CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state)
             .When(request.Pass == Reissue && state.IsBeforeSigning),
 
-        // An API server must trust a CA before that CA signs member certificates. During a rollback, all API servers still trust the old
-        // CA, unless it was already removed.
+        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. A rollback needs this restart
+        // only if the old CA was already removed; otherwise, the API servers still trust the old CA.
         RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldCaRemoved)),
         new Phase("keep-old-key", "Keep the old CA's key on its host for a rollback")
         {
@@ -137,7 +137,8 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy only {Target} to the control plane", state),
 
-        // An interrupted replacement of an expired CA resumes here. Its API servers may still trust only the expired CA.
+        // If the replacement of an expired CA was interrupted, it resumes here. The API servers may then still trust only the expired CA,
+        // so restart them.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
         CompareData(),
         DeleteOldKey(),

@@ -45,7 +45,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return new() { IsCleanupOnly = true };
         }
 
-        // A pass that is out of order is refused before any connection to the control plane.
+        // Throw now if the requested -Phase cannot follow the rotation's current phase, before connecting to any control plane host.
         EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Pass, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
@@ -227,7 +227,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public Task KeepOldKeyAsync(CancellationToken cancellationToken)
         => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
 
-    /// <summary>Writes the CA files of a pass to the members' hosts, without restarting etcd.</summary>
+    /// <summary>
+    /// Writes the CA files that the given phase of the CA rotation requires to the members' hosts, without restarting etcd.
+    /// </summary>
     public Task PlaceCaAsync(EtcdCaRotationPhase pass, CancellationToken cancellationToken)
     {
         Enter(pass);
@@ -278,7 +280,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         await ForEachAsync((_, session, token) => _oldKey.DeleteAsync(session, token), cancellationToken);
         await OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken);
 
-        // Delete these files last: once they are gone, running the command again starts a new rotation.
+        // Delete the rotation's files in the staging folder last. Once they are gone, running the command again would start a new rotation
+        // instead of finishing this one.
         await DeleteStagedFiles();
     }
 
@@ -402,7 +405,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    // Returns, by member name, the certificates that the target CA did not sign or that etcd does not serve yet.
+    // Returns, by member name, the certificates that are not yet signed by the CA that the rotation keeps, or that etcd does not serve yet.
     private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;

@@ -15,6 +15,8 @@ internal sealed record RotationRequest
     /// <summary>The algorithm of the new CA's key, or null to use the topology's algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
 
-    /// <summary>Clients, other than the members, that the operator prepares for the new CA.</summary>
+    /// <summary>
+    /// The addresses from -KnownClient: etcd clients, other than the members, that the operator updates for the new CA manually.
+    /// </summary>
     public IReadOnlyCollection<IPAddress> KnownClients { get; init; } = [];
 }

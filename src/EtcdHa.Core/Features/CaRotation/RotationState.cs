@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>The progress of a CA rotation, according to the staging folder and the hosts.</summary>
 internal sealed record RotationState
 {
-    /// <summary>The pass that was started last; null if no rotation is in progress.</summary>
+    /// <summary>The phase of the CA rotation that was started last; null if no rotation is in progress.</summary>
     public EtcdCaRotationPhase? Begun { get; init; }
 
     /// <summary>Whether the rotation is complete except for deleting the old CA's files from the staging folder.</summary>
@@ -31,6 +31,6 @@ internal sealed record RotationState
 
     public IReadOnlyList<ControlPlaneHost> ControlPlane { get; init; } = [];
 
-    /// <summary>Whether the target CA has not started to sign certificates yet.</summary>
+    /// <summary>Whether the members' certificates have not started to be reissued by the CA that the rotation keeps.</summary>
     public bool IsBeforeSigning => Begun is null or EtcdCaRotationPhase.TrustBoth;
 }

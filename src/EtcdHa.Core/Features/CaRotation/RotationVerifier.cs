@@ -44,7 +44,8 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     public void Dispose() => _probes.Dispose();
 
-    // The pass that reissues certificates ignores the outgoing CA: in a rollback, some members may never have trusted it.
+    // Returns whether a test connection had the wrong result for the phase of the CA rotation. The Reissue phase ignores connections made
+    // with the CA that is being removed, because in a rollback some members may never have trusted that CA.
     private bool IsUnexpected(EtcdCaProbe probe) => pass switch
     {
         EtcdCaRotationPhase.TrustBoth => !probe.IsAccepted,
@@ -52,7 +53,8 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
         _ => probe.IsAccepted != probe.IsTargetCa,
     };
 
-    // From the second pass on, the probes trust only the target CA, so a successful probe also verifies who signed the served certificate.
+    // From the Reissue phase on, the test connections trust only the CA that the rotation keeps. A successful connection then also proves
+    // that this CA signed the member's certificate.
     private static CaProbes Probes(EtcdCaRotationPhase pass, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts)
     {
         string trust = pass == EtcdCaRotationPhase.TrustBoth ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;

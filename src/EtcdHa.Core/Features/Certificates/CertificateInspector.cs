@@ -14,7 +14,7 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
     /// <summary>
     /// Reports the certificates in a member's files and on its ports. If only the files or only the ports are reachable, reports those.
     /// </summary>
-    /// <param name="place">A template row with the member and the values that all rows share.</param>
+    /// <param name="place">A template for the results: it has the member and the values that all of its certificates share.</param>
     /// <param name="host">Resolves the SSH target of the member's host.</param>
     /// <param name="directFirst">Whether to try a direct connection to the ports first. If false, only SSH is used.</param>
     /// <exception cref="EtcdHaException">The host could not be inspected.</exception>

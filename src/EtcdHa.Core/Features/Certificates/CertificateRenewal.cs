@@ -30,7 +30,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // "Any", because an interrupted renewal may have left one member's keys in the staging folder.
+    // Whether the members' private keys were absent from the staging folder before this renewal. One member without keys is enough, because
+    // an interrupted renewal may have left another member's keys behind.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
     /// <summary>
@@ -143,7 +144,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         {
             context.Log.Warning($"{member}: the new certificates were installed but not verified, because etcd is not running.");
 
-            // The old certificates may be why etcd kept crashing.
+            // etcd may have been crashing because of the old certificates, so clear the kubelet's crash back-off to start it sooner.
             await new CrashBackOff(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
         }
 
@@ -334,8 +335,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    // Uses the new healthcheck client certificate. If that certificate is not being renewed, it may have expired, so a temporary one is
-    // preferred.
+    // Returns the client credentials for verifying a renewed member: the healthcheck client certificate if it was just renewed. Otherwise,
+    // a temporary certificate is preferred, because the existing one may have expired.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
@@ -343,7 +344,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 
-    // Each key is written before its certificate. One script renames all files, and is not interrupted between the renames.
+    // Installs the new files on the host, each key before its certificate. One script renames all files into place and is not interrupted
+    // between the renames.
     private async Task PlaceAsync(HostSession session, MemberRenewal renewal, CancellationToken cancellationToken)
     {
         EtcdMember member = renewal.Member;

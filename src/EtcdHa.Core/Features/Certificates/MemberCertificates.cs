@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Features.Certificates;
 /// <summary>Compares a member's certificate files with the certificates that it serves.</summary>
 internal static class MemberCertificates
 {
-    /// <param name="place">A template row with the values that all rows share.</param>
+    /// <param name="place">A template for the results, with the values that all of the member's certificates share.</param>
     /// <param name="files">The certificate files on the host, or null if the host could not be inspected.</param>
     /// <param name="shown">The certificates that the member's ports presented.</param>
     public static IEnumerable<EtcdCertificateStatus> Join(

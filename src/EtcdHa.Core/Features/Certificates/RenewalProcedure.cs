@@ -76,7 +76,8 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         MemberRenewal[] signed = [.. state.Members.Except(requested)];
         return new($"Renew certificates of {Topology} without a restart",
         [
-            // The next renewal follows the topology, so it would drop SANs and a key algorithm that are not recorded there.
+            // Save the new SANs and key algorithm in the topology. Otherwise, the next renewal, which reads them from there, would drop
+            // them.
             new Phase("update-topology", "Record the new SANs and key algorithm")
             {
                 Pending =

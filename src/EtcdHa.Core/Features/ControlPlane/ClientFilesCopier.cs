@@ -53,8 +53,8 @@ internal static class ClientFilesCopier
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
-    // The cluster guard inspects only the members' hosts, so this method applies its check for newer certificates to a control plane host.
-    // The host may have the client certificate of any member. Only a certificate that is not in the staging folder can be newer.
+    // Throws if the control plane host has a newer client certificate than the staging folder. The general check for a stale staging folder
+    // covers only the members' hosts. A certificate that equals any member's staged client certificate never counts as newer.
     private static async Task RefuseOlderAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {

@@ -68,13 +68,13 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         Context.Events.Verbose($"connecting to {target.ToPath()}");
 
-        // The session closes before the runner knows the overall outcome, so this host's journal records its own outcome.
+        // Record this host's own outcome in its journal, because its session closes before the outcome of the whole command is known.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
             session, Topology, Read(), directory, ReplacesCa, new StepTools(Context.Log), cancellationToken);
 
-        // Each host is recorded as soon as it has the files, so that an interrupted run does not lose it.
+        // Add each host to the topology as soon as it has the files, so that the host stays listed even if the command is interrupted.
         lock (_recording)
         {
             TopologyRecorder.Record(Topology, Context.StagingPath, copy => With(copy, [host]), Context.Events.Warning);

@@ -90,7 +90,8 @@ internal sealed class ClientRenewal(
     /// another etcd cluster.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        // The certificate was validated against the CA on the host. The CA file is always passed, to check that it is the members' CA.
+        // Leave a valid client certificate on the host alone if the staging folder has no client key. Still pass the CA file, so that the
+        // copy fails if the host's CA, against which that certificate was validated, is not the members' CA.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
             session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),

@@ -15,7 +15,9 @@ internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiS
     public string Name => Session.HostName;
 }
 
-/// <summary>The connections of one run to the control plane hosts. Each is opened when it is first needed. Not thread-safe.</summary>
+/// <summary>
+/// The SSH connections of one cmdlet execution to the control plane hosts. Each is opened when it is first needed. Not thread-safe.
+/// </summary>
 /// <param name="clientMember">The member whose client certificate goes to hosts without a member; null for the first member.</param>
 internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clientMember = null) : IAsyncDisposable
 {

@@ -81,7 +81,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
         return new(servers, kubeadm);
     }
 
-    // Lock the hosts in the same order on every workstation, so that two runs cannot each get some of the locks.
+    // Lock the hosts in the same order on every workstation, so that two concurrent commands cannot each get some of the locks.
     private static async Task LockAsync(IEnumerable<ApiServerUpdate> servers, CancellationToken cancellationToken)
     {
         foreach (ApiServerUpdate server in servers.OrderBy(s => s.HostName, StringComparer.Ordinal))

@@ -139,7 +139,8 @@ internal sealed partial class ClusterImporter(
         throw new EtcdCertificateException(EtcdError.HostCaKeyNotFound, found.CaKeys[0].Path);
     }
 
-    // After a membership change, kubeadmcfg.yaml has the current member order. A manifest keeps the order from the member's first start.
+    // Orders the members as in kubeadmcfg.yaml, which is updated at each membership change. A manifest still has the order from its
+    // member's first start.
     private static IEnumerable<EtcdMember> InConfiguredOrder(EtcdTopology topology, string config)
     {
         return topology.Members.All(m => PlaceOf(m) >= 0) ? topology.Members.OrderBy(PlaceOf) : topology.Members;
@@ -147,12 +148,13 @@ internal sealed partial class ClusterImporter(
         int PlaceOf(EtcdMember member) => config.IndexOf($"{member.Name}={member.PeerUrl(topology)}", StringComparison.Ordinal);
     }
 
-    // Many kubeadm releases sort the manifest's flags. Only kubeadmcfg.yaml then has the order in which the arguments were given.
+    // Orders the extra arguments as in kubeadmcfg.yaml. The manifest does not show their original order, because many kubeadm releases sort
+    // its flags.
     private static EtcdNameValue[] InConfiguredOrder(IReadOnlyList<EtcdNameValue> arguments, string config)
     {
         return arguments.All(a => PlaceOf(a).Success) ? [.. arguments.OrderBy(a => PlaceOf(a).Index)] : [.. arguments];
 
-        // A list item of v1beta4, or a map entry of an older API.
+        // Finds the argument in kubeadmcfg.yaml, where it is a list item (v1beta4) or a map entry (older kubeadm APIs).
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
@@ -173,7 +175,8 @@ internal sealed partial class ClusterImporter(
         return EtcdTopology.NoCaKeyHost;
     }
 
-    // Kubelet settings that are the same on all hosts replace the known settings. The other kubelet options are not read from the hosts.
+    // If all hosts have the same additional KubeletConfiguration fields, put those in the topology. All other kubelet options are copied
+    // from the topology that the import started with, not read from the hosts.
     private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
     {
         Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]

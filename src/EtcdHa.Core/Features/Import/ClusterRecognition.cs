@@ -16,7 +16,8 @@ internal static class ClusterRecognition
         IGrouping<string, SurveyedHost>? known = clusters.FirstOrDefault(
             g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
 
-        // A restore changes the cluster ID, but keeps the CA and the member names. A host that missed the restore still has the old ID.
+        // Recognize the cluster by its CA and member names too, because a restore keeps those but changes the cluster ID. Prefer the ID
+        // that a majority has, because a host that missed the restore still has the old ID.
         string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
         IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
         string? id = related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
@@ -25,7 +26,8 @@ internal static class ClusterRecognition
             return id;
         }
 
-        // After both a restore and a CA rotation, only the member names still match, so every listed host must have answered.
+        // After both a restore and a CA rotation, only the member names still match. That is weak evidence, so accept it only if every
+        // listed host has answered.
         if (clusters.Length > 0)
         {
             return hosts.Count == stale.Members.Count ? clusters.FirstOrDefault(IsMajority)?.Key : null;

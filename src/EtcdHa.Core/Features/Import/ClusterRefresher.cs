@@ -127,7 +127,8 @@ internal sealed class ClusterRefresher(
         {
             events.Progress(member, "Inspecting");
 
-            // ClusterHosts keeps one connection per name, and here one name can have an old and a new host.
+            // Use a new ClusterHosts for each host. ClusterHosts keeps one connection per member name, but a replaced member has an old and
+            // a new host under the same name.
             await using ClusterHosts hosts = Connect();
             _hosts[member.Address] = await SurveyedHost.InspectAsync(await hosts.OpenAsync(member, token), given, member, token);
         },
@@ -165,7 +166,7 @@ internal sealed class ClusterRefresher(
             return configured;
         }
 
-        // A member that has not started yet has no name.
+        // A member that has never started has no name in etcd's member list, so it cannot be added to the topology.
         EtcdClusterMember[] named =
         [
             .. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" }),
@@ -192,7 +193,8 @@ internal sealed class ClusterRefresher(
         }
     }
 
-    // The cmdlets keep kubeadmcfg.yaml up to date on every host. A manifest is reliable only for its own member.
+    // Reads the member list from the hosts' files. kubeadmcfg.yaml is preferred, because EtcdHa keeps it up to date on every host. A
+    // manifest is reliable only for its own member.
     private List<EtcdClusterMember> ConfiguredMembers(SurveyedHost[] witnesses)
     {
         string stale = given.InitialCluster();
@@ -227,7 +229,8 @@ internal sealed class ClusterRefresher(
         HostKeyPolicy = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
     };
 
-    // Starts from the topology's member with the same name or, after a rename, with the same address.
+    // Returns the refreshed member. It is based on the stale topology's member with the same name or, after a rename, with the same
+    // address.
     private EtcdMember Member(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, SurveyedHost? host)
     {
         MemberUrl url = UrlOf(entry);

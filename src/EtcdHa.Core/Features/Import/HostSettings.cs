@@ -30,7 +30,7 @@ internal static class HostSettings
             }
         }
 
-        // During an upgrade the newest version is the desired one.
+        // During an upgrade the members run different etcd versions. Take the newest one, which is the upgrade's goal.
         if (views.Values.MaxBy(v => EtcdImage.VersionOf(EtcdImage.TagOf(v))) is { } newest)
         {
             topology = WithViews(topology, newest, views.Where(v => EtcdImage.TagOf(v.Value) == EtcdImage.TagOf(newest)).ToDictionary());

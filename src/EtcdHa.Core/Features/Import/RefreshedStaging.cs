@@ -38,7 +38,8 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
             }
             else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.CaKeyPath)))
             {
-                // The host's certificates could not be read, and the staged copies may be outdated too. The next command issues new ones.
+                // Delete the member's staged certificates and keys: they may be outdated, and the host's copies could not be read. The next
+                // command issues new ones.
                 DeleteLeaves(member, folder.KeyPath);
                 DeleteLeaves(member, folder.CertificatePath);
             }
@@ -60,7 +61,8 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
 
     private void WriteLeaves(EtcdMember member, IReadOnlyDictionary<string, string> leaves)
     {
-        // The folder holds either all keys of a member or none. With none, commands use the keys on the host.
+        // If any staged key does not match the host's certificate, delete all staged keys of this member. Commands then use the keys on the
+        // host.
         string[] names = [.. KubeadmCertificates.LeafNames.Where(leaves.ContainsKey)];
         if (!names.All(name => IsKeyOf(leaves[name], folder.KeyPath(member, name))))
         {
@@ -86,7 +88,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
 
     private void WriteCa()
     {
-        // A rotation that was started from this folder needs its files to continue.
+        // Keep the CA files if a CA rotation that was started from this staging folder is unfinished, because it needs them to continue.
         var rotation = new StagedRotation(folder);
         if (rotation.CurrentPhase is { } pass && (found.CaPem == Ca
             || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)

@@ -62,9 +62,9 @@ internal static class CaKeyPlacement
     }
 
     /// <summary>
-    /// Writes the CA key host that a run chose into the operator's topology file, unless the file already has that field.
+    /// Writes the caKeyHost that an installation chose into the operator's topology file, unless the file already has that field.
     /// </summary>
-    /// <param name="topology">The topology of the run. The run wrote it into the staging folder.</param>
+    /// <param name="topology">The topology that the installation used and wrote into the staging folder.</param>
     public static void Record(EtcdTopology topology, string stagingPath, Action<string> warn)
     {
         if (topology is { CaKeyHost: { } host, Path: { } path } && LacksField(path, topology))
@@ -81,7 +81,8 @@ internal static class CaKeyPlacement
         }
         catch (EtcdTopologyException)
         {
-            // The file was moved or damaged after it was imported. The choice is still recorded in the staging folder.
+            // The operator's topology file was moved or damaged after it was imported. Skip it: the staging folder still records the CA key
+            // host.
             return false;
         }
     }
@@ -89,7 +90,8 @@ internal static class CaKeyPlacement
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
         => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
-    // Only the first member's CA certificate counts, because Copy-EtcdMemberFiles -Member may copy to the other hosts first.
+    // Returns whether the host shows no sign of an earlier installation. An existing CA certificate is such a sign only on the first
+    // member's host, because Copy-EtcdMemberFiles -Member may copy the files to the other hosts first.
     private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsEmpty: true, Stopped: null }
         && (facts.Member.Name != facts.Target.Topology.Members[0].Name
             || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);

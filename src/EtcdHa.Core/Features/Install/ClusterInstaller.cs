@@ -20,7 +20,8 @@ internal sealed class ClusterInstaller
     private EtcdRun _run;
     private bool _isVerified;
 
-    /// <param name="approved">The confirmed plan. An earlier run may have completed some of its steps.</param>
+    /// <param name="approved">The plan that the user confirmed. An interrupted earlier attempt may have completed some of its
+    /// steps.</param>
     /// <param name="planned">The current plan, which has only the remaining steps.</param>
     public ClusterInstaller(ClusterContext context, PlanRequest request, EtcdPlan approved, PlanningResult planned, InstallOptions options)
     {
@@ -38,7 +39,7 @@ internal sealed class ClusterInstaller
             Command = context.Run.Identity.Command,
         };
 
-        // Use the flags of the current steps, but keep the step numbers of the approved plan.
+        // Take each step's details from the freshly computed plan, but keep the step numbers of the plan that the user confirmed.
         _recorder = new(_run, context.Events, context.Clock)
         {
             Steps = [.. approved.Steps.Select(s => PlanDrift.FindMatchingStep(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
@@ -61,7 +62,7 @@ internal sealed class ClusterInstaller
 
     public Phase Preflight => InstallPhase.Preflight(_context, Request, anyData: false, _planned.Facts);
 
-    /// <summary>The record of the run so far.</summary>
+    /// <summary>The steps of the installation and their outcomes so far.</summary>
     public EtcdRun Result
     {
         get
@@ -168,7 +169,7 @@ internal sealed class ClusterInstaller
 
     private static bool IsDone(EtcdPlanStepResult result) => result.Outcome is EtcdPlanStepOutcome.Done or EtcdPlanStepOutcome.AlreadyDone;
 
-    // Even if a host needs no changes, an interrupted run may have left a journal there that must be closed.
+    // Closes the journal on the hosts. Even a host that needs no changes may have an open journal from an interrupted command.
     private Task FinishChangesAsync(CancellationToken cancellationToken)
     {
         if (!Plan.IsEmpty)
@@ -214,7 +215,8 @@ internal sealed class ClusterInstaller
             _context.Events.Warning(warning);
         }
 
-        // A dry run restarts nothing, so the last crash explains the failure regardless of its age.
+        // When explaining why a member is unhealthy, ignore crashes from before this installation. Under -WhatIf nothing was restarted, so
+        // a crash of any age counts.
         TimeSpan? maxAge = mayChange ? _context.Clock.GetElapsedTime(_observedAt) : null;
         var reasons = new UnhealthyReasons(_context.Hosts);
         return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));

@@ -61,7 +61,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
             EtcdMember member = facts.Member;
             if (view is not null)
             {
-                // Unhealthy members are changed first and must recover, so they count as healthy when a healthy member restarts.
+                // When judging the restart of a healthy member, count the unhealthy members that the plan changes as healthy. They are
+                // changed first and must recover before the plan continues.
                 ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
@@ -98,10 +99,11 @@ internal sealed class ClusterPlanner(ClusterContext context)
         PlanDrift.ThrowIfDrifted(plan, Plan(request, InspectStaging(request, now), [], NoDecisions, now));
     }
 
-    /// <summary>Returns the request that re-creates the plan.</summary>
+    /// <summary>Returns the planning inputs of a saved plan, so that the plan can be computed again.</summary>
     public static PlanRequest RequestOf(EtcdPlan plan)
     {
-        // A resumed first installation keeps the plan's cluster ID, even if an ID was recorded after some members started.
+        // When the installation of a new cluster is resumed, keep the saved plan's ClusterId value. Ignore an ID that was recorded in the
+        // staging folder after some members had started.
         EtcdTopology topology = StagedTopology.Resolve(plan.Topology, plan.StagingPath);
         if (topology.InitialClusterToken == plan.Topology.InitialClusterToken)
         {

@@ -61,7 +61,8 @@ internal sealed class FilesPhase : HostPhase
             throw new EtcdHostException(EtcdError.HostPrivateKeysMissing, host, folder, string.Join(", ", wrong)) { Subject = facts.Member };
         }
 
-        // If the host has no openssl to read the key, compare the key's certificate instead.
+        // Returns whether the host still has the private key that matches the staged certificate. If the host has no openssl to read the
+        // key, check instead that the host's certificate equals the staged one.
         bool IsKept(string name)
         {
             string certificate = name[..^".key".Length] + ".crt";

@@ -4,13 +4,13 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// One phase of a procedure on a member's host. Each phase defines what it inspects, which changes it plans, how it applies them, and how
-/// it detects drift. The planner, the run, the comparison and the dry run all iterate over a list of phases without depending on specific
-/// ones.
+/// One part of the installation on a member's host, such as the kubelet or the manifest. Each phase defines what it inspects, which changes
+/// it plans, how it applies them, and how it detects drift. Planning, installing, comparing and -WhatIf all iterate over a list of phases
+/// without depending on specific ones.
 /// </summary>
 internal abstract class HostPhase
 {
-    /// <summary>The plan phase that this phase's steps are listed under.</summary>
+    /// <summary>The section of the plan under which this phase's steps are listed.</summary>
     public abstract EtcdPlanPhase PlanPhase { get; }
 
     /// <summary>The progress text for this phase.</summary>

@@ -75,7 +75,7 @@ internal static class InstallPhase
     /// Runs the phases of <see cref="InstallProcedure"/> inside a phase of another procedure, which holds the locks. Reports each host that
     /// fails.
     /// </summary>
-    /// <returns>The record of the run; null if planning failed for a host.</returns>
+    /// <returns>The steps of the installation and their outcomes; null if planning failed for a host.</returns>
     public static async Task<EtcdRun?> RunAsync(
         ClusterContext context, PlanRequest request, InstallOptions options, CancellationToken cancellationToken)
     {
@@ -124,7 +124,8 @@ internal static class InstallPhase
             cancellationToken);
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
 
-        // An interrupted first install may have configured a kubelet without starting it. The next phase starts it.
+        // An interrupted installation may have configured a kubelet without starting it. That is not a problem, because the installation
+        // that follows starts the kubelet.
         string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsEmpty).Select(facts => facts.Member.Name)];
         rows = [.. rows.Where(r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
 

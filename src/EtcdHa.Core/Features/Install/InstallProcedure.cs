@@ -104,7 +104,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         };
     }
 
-    // The user confirms the first plan. That plan has the generated token of a new cluster, so the second observation reuses its topology.
+    // Called twice: before the user confirms the plan, and again after it. The second call reuses the confirmed plan's topology, so that a
+    // new cluster keeps the initial-cluster-token that was generated for that plan.
     protected override async Task<ClusterInstaller> ObserveAsync(CancellationToken cancellationToken)
     {
         _keys ??= StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
@@ -132,7 +133,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         return ValueTask.CompletedTask;
     }
 
-    // A short summary is enough here: the plan's details list the files, and PlanDrift compares them between the two observations.
+    // Summarizes the steps for the confirmation. File names are left out: the detailed plan lists them, and PlanDrift detects if they
+    // change after the confirmation.
     private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch

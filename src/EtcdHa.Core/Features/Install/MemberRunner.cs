@@ -59,18 +59,20 @@ internal sealed class MemberRunner(
         {
             try
             {
-                // A step that starts etcd inspects the host again.
+                // Pass no cached facts to a phase that starts etcd, so that it inspects the host again.
                 MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
                 await PhasesAsync(member, InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd), isAlone: false, known, token);
             }
             catch (DisruptionDeferredException)
             {
-                throw new EtcdClusterException(EtcdError.PlanChanged, member, "a change next to its etcd, which has just started");
+                throw new EtcdClusterException(
+                    EtcdError.PlanChanged, member, "a change that could disrupt its etcd, which has just started");
             }
         },
         cancellationToken);
 
-    // On a host without etcd, the next phase starts as soon as the previous phase has nothing left to do but wait.
+    // Applies the installation phases to one host in order. On a host without etcd they overlap to save time: the next phase starts while
+    // the previous phase is only waiting, for example for the kubelet.
     private async Task PhasesAsync(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
@@ -99,7 +101,8 @@ internal sealed class MemberRunner(
         await Task.WhenAll(begun);
     }
 
-    // A running etcd may be disrupted only while no other member is being changed.
+    // Applies one installation phase to one host. The phase may disrupt a running etcd only if isAlone is true, which means that no other
+    // member is being changed.
     private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.PlanPhase)];
@@ -109,7 +112,8 @@ internal sealed class MemberRunner(
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
-        // Mark the remaining steps as done. If the response to an applied batch was lost, the retry found nothing left to change.
+        // Mark the phase's unreported steps as done. A step goes unreported if the host applied it but the response was lost, because the
+        // retry then finds nothing to change.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
         {
             recorder.Done(step, step.After.Sha256);

@@ -11,8 +11,8 @@ internal static class PlanDrift
     private const int MaxListed = 5;
 
     /// <summary>
-    /// Rejects an outdated plan. A plan is outdated if a target is neither in the state that the plan recorded nor in the state that the
-    /// plan produces.
+    /// Rejects an outdated plan. A plan is outdated if a file, directory or systemd unit is neither in the state that the plan recorded nor
+    /// in the state that the plan produces.
     /// </summary>
     /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>, with the host, the target, and the recorded and current
     /// states.</exception>
@@ -89,16 +89,18 @@ internal static class PlanDrift
         }
     }
 
-    // Certificates and keys are random, so their hashes are unknown until the run generates them. All other files have a planned hash.
+    // Certificates and keys are random, so their hashes are unknown until the plan is executed. All other files have a planned hash.
     private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
-    // When an interrupted run resumes, a unit may restart for a different reason and fewer certificates are missing. Neither is drift.
+    // Returns whether a step's kind of change or reason differs from the saved plan. Unit restarts and generated certificates are exempt,
+    // because their reasons change legitimately when an interrupted plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
         => step.RestartsUnit is null && !IsGeneratedInRun(planned) && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
-    // Ignore the numbers: member counts may change as long as quorum is kept, but the effect on a running etcd must stay the same.
+    // Compares the descriptions of a restart's effect on quorum without their digits. The member counts may change, as long as the effect
+    // stays the same.
     private static bool HasDifferentEffect(EtcdPlanStep step, EtcdPlanStep planned)
     {
         static string Words(EtcdPlanStep step) => string.Concat(step.QuorumEffect.Where(c => !char.IsAsciiDigit(c)));

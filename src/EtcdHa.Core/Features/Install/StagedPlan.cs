@@ -23,7 +23,8 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // The first cluster ID is recorded outside of plans, so a staged topology that differs only in having an ID needs no step.
+            // Plan no write of the staged topology if the only difference is that one side has no cluster ID yet. A new cluster's ID is
+            // recorded separately, not by a plan step.
             StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
                 && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
@@ -127,7 +128,9 @@ internal sealed record WorkstationStep(string Action, EtcdMember? Member, string
     /// </summary>
     public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 
-    /// <summary>Whether the step can run in parallel with other independent steps, after all remaining steps have finished.</summary>
+    /// <summary>
+    /// Whether the step can run in parallel with other independent steps, once all steps that are not independent have finished.
+    /// </summary>
     public bool IsIndependent { get; init; }
 }
 

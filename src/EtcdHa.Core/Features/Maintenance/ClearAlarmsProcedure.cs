@@ -18,7 +18,7 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
             new Defragmentation(Context, QuorumGuard, new() { Pause = TimeSpan.Zero }).PhaseFor(freesSpace ? Topology.Members : []);
         return new($"Clear the alarms of {Topology}: {string.Join(", ", state)}",
         [
-            // etcd does not compact while CORRUPT is raised.
+            // Clear the other alarms before compacting for NOSPACE, because etcd does not compact while the CORRUPT alarm is raised.
             .. state.Select(alarm => alarm.Alarm).Distinct().Where(kind => kind != EtcdAlarmKind.NoSpace).OrderDescending()
                 .Select(kind => Disarm(kind, "Verify that all members have the same data")),
             new Phase("compact", "Discard old revisions. No current data is deleted")
@@ -28,7 +28,8 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
                 IsPointOfNoReturn = true,
             }.When(freesSpace),
 
-            // The quorum guard allows no defragmentation until CORRUPT is cleared.
+            // While the CORRUPT alarm is raised, skip the defragmentation's up-front checks. The quorum guard would refuse, although an
+            // earlier phase clears that alarm.
             state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
             Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
         ]);

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// <summary>Lists and clears the alarms of a running cluster. An alarm is cleared only after its cause is verified to be gone.</summary>
 internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGuard)
 {
-    // etcd raises NOSPACE again with the first write that would exceed the quota.
+    // Clear NOSPACE only if every database is below this share of its quota. Otherwise, the next writes would raise the alarm again.
     private const double MostOfQuota = 0.9;
 
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: no member is healthy. <c>AlarmListFailed</c>.</exception>

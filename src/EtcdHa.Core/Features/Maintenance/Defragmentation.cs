@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// <summary>Defragments one member at a time, the leader last, and only while all other members are healthy.</summary>
 internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorumGuard, DefragmentationPolicy policy)
 {
-    // systemd kills a service that has not stopped after 90 seconds.
+    // How long to wait for the backup service to stop. It exceeds the 90 seconds after which systemd kills a service.
     private static readonly TimeSpan BackupEndTime = TimeSpan.FromMinutes(2);
 
     private double _bytesPerSecond = double.PositiveInfinity;
@@ -126,8 +126,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
-    // Repeats the backup that was stopped. The current leader's host takes the backup. The member's host runs the service too, so that its
-    // status no longer shows the stopped run.
+    // Repeats the scheduled backup that was stopped for the defragmentation. The current leader's host takes the backup. The defragmented
+    // member's host starts the backup service too, so that its status no longer shows the aborted backup.
     private async Task RetryBackupAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;

@@ -25,7 +25,8 @@ internal sealed record DefragmentationPolicy
     public bool IsOffline { get; init; }
 
     /// <summary>
-    /// Checks whether a database should be defragmented. Above 80 % of the quota, more than 20 % of free space is enough.
+    /// Checks whether a database has enough unused space to be defragmented. The policy's minimums apply, except that a database above 80 %
+    /// of its quota qualifies as soon as more than 20 % of its file is unused.
     /// </summary>
     public bool ShouldDefragment(EtcdDefragmentation database)
     {

@@ -5,11 +5,14 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="IsListed">Whether an earlier run has added the member to etcd's member list.</param>
+/// <param name="IsListed">Whether an interrupted earlier attempt has already added the member to etcd's member list.</param>
 /// <param name="HasOldData">Whether the host has the data of a removed member of this cluster, which etcd would never accept.</param>
 internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasOldData, int MembersBefore)
 {
-    /// <summary>Whether an earlier run has passed the preflight. The partly configured host would fail a second preflight.</summary>
+    /// <summary>
+    /// Whether an interrupted earlier attempt has already passed the host checks. They are not repeated, because the partly configured host
+    /// would fail them.
+    /// </summary>
     public bool IsResumed { get; init; }
 }
 

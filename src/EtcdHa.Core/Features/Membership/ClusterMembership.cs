@@ -34,7 +34,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     private Disruption Removal => new(EtcdQuorumStep.Remove, Member);
 
-    /// <summary>Locks the hosts of this topology, which may include a new host that is not in the command's topology.</summary>
+    /// <summary>
+    /// Locks the members' hosts. These may include the host of a joining member, which is not yet in the topology that the user passed.
+    /// </summary>
     public Task LockAsync(CancellationToken cancellationToken) => _quorumGuard.LockAsync([Member], cancellationToken);
 
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
@@ -92,7 +94,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             : throw new EtcdTimeoutException(EtcdError.MemberRestartTimeout, Member, context.Settings.HealthTimeout.TotalSeconds, why);
     }
 
-    /// <summary>Checks whether the member's host has a record of an unfinished change with the given finishing command.</summary>
+    /// <summary>
+    /// Checks whether the member's host records an unfinished membership change that the given command line would finish.
+    /// </summary>
     public async Task<bool> IsRecordedAsync(string finishCommand, CancellationToken cancellationToken)
         => (await OperationRecord.FindAsync(context.Hosts, [Member], OperationKind.MemberChange, cancellationToken))
             .Contains(finishCommand);
@@ -270,7 +274,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     private bool IsHealthy(ClusterView view) => view.Find(Member) is { ServingState: EtcdServingState.Serving };
 
-    // Returns the last view if the timeout expires.
+    // Observes the cluster until the condition holds. If the timeout expires, returns the last observed state.
     private Task<ClusterView> ObserveUntilAsync(Func<ClusterView, bool> isReached, CancellationToken cancellationToken)
         => context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
             () => _quorumGuard.ObserveAsync([], cancellationToken), isReached, cancellationToken);
@@ -324,8 +328,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // etcd allows promotion at 90 % of the leader's index. That can be far behind, and a few entries can hold a lot of data, so this limit
-    // is stricter.
+    // The number of Raft entries by which a learner may lag when it is promoted. It is stricter than etcd's own rule (90 % of the leader's
+    // index), which can leave a learner far behind.
     private static ulong MaxLag(ulong desired) => Math.Clamp(desired / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)

@@ -28,7 +28,8 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
 
     /// <summary>Reads the member list, and requires that every other member is a voter at the address that the topology lists.</summary>
     /// <param name="before">The member that is to change.</param>
-    /// <param name="after">The same member as an interrupted run may have left it.</param>
+    /// <param name="after">The same member after the change. etcd may already list it this way if an earlier attempt was
+    /// interrupted.</param>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>, <c>MemberListMismatch</c>.</exception>
     public static async Task<MemberList> ReadAsync(
         ClusterContext context, EtcdMember before, EtcdMember after, CancellationToken cancellationToken)

@@ -37,7 +37,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     /// Returns the phases that add a member as a learner, start it and promote it. A learner does not count for the quorum, so the cluster
     /// is not at risk while the member catches up.
     /// </summary>
-    /// <param name="isListed">Whether an earlier run has already added the member.</param>
+    /// <param name="isListed">Whether an interrupted earlier attempt has already added the member to etcd's member list.</param>
     protected Phase[] Join(ClusterMembership joining, bool isListed) =>
     [
         new("add-learner", $"Add {joining.Member} as a learner")

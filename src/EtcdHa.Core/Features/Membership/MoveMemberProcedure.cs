@@ -8,7 +8,7 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Membership;
 
 /// <param name="Before">The topology with the member at its old address, and with the new address among its SANs.</param>
-/// <param name="IsAnnounced">Whether an earlier run has already changed the member's peer URL.</param>
+/// <param name="IsAnnounced">Whether an interrupted earlier attempt has already changed the member's peer URL.</param>
 internal sealed record MoveMemberState(ClusterMembership Moved, string Id, EtcdTopology Before, bool IsAnnounced);
 
 /// <summary>Moves a member to another address of the same host, with its data and one restart.</summary>

@@ -3,7 +3,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="Id">The member's ID, or null if an earlier run has removed it from etcd's member list.</param>
+/// <param name="Id">The member's ID, or null if an interrupted earlier attempt has already removed it from etcd's member list.</param>
 internal sealed record RemoveMemberState(ClusterMembership Leaving, string? Id, EtcdTopology Desired);
 
 /// <summary>Removes a member from a running cluster and from its host, where the kubelet would otherwise restart it forever.</summary>

@@ -35,8 +35,8 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         EtcdQuorumMember other = list.Cluster.Members.FirstOrDefault(m => m.Id == id)
             ?? throw new EtcdClusterException(EtcdError.MemberIdNotFound, id) { Subject = list.Cluster };
 
-        // After a move, an old topology no longer has the member's address. If two entries match one topology member, the first entry is
-        // that member.
+        // Refuse an ID that belongs to a member of the topology, even if that member has moved and the topology has its old address. If two
+        // entries of etcd's member list match the same topology member, only the first entry counts as that member.
         return other.Member is { } own && list.Cluster.Members.First(m => m.Member?.Name == own.Name) == other
             && (ClusterView.IsHealthy(other) || list.Find(own) == other)
             ? throw new EtcdClusterException(EtcdError.MemberIdInTopology, id, own) { Subject = own }

@@ -14,10 +14,15 @@ internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembe
     /// <summary>Whether the member is healthy but its data differs from the majority's.</summary>
     public bool HasDivergedData { get; init; }
 
-    /// <summary>Whether an earlier run has started the new member, so that only the last steps of the join remain.</summary>
+    /// <summary>
+    /// Whether an interrupted earlier attempt has already started the new member, so that only the last steps of the join remain.
+    /// </summary>
     public bool IsStarted { get; init; }
 
-    /// <summary>Whether an earlier run has added the learner. The partly configured host would fail a second preflight.</summary>
+    /// <summary>
+    /// Whether an interrupted earlier attempt has already added the learner. The host checks are then skipped, because the partly
+    /// configured host would fail them.
+    /// </summary>
     public bool HasPassedPreflight { get; init; }
 
     public IReadOnlyList<EtcdMember> WithoutCertificates { get; init; } = [];
@@ -63,7 +68,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         [
             joining.Preflight(isCleared: true).When(!state.IsStarted && !state.HasPassedPreflight),
 
-            // Until the member votes again, one more failure may cost the quorum.
+            // Save a snapshot first, because one more failure may cost the quorum until the repaired member votes again.
             SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, member, token))
                 .When(!SkipSnapshot && !state.IsStarted),
             RecordChange(FinishCommand(joining.Member)) with

@@ -11,7 +11,7 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
     /// <summary>Whether a step of the installation fixes the finding.</summary>
     public bool IsFixedByInstall { get; init; }
 
-    /// <summary>The ID of the error that a later step would fail with.</summary>
+    /// <summary>The ID of the error that the installation would fail with because of this finding.</summary>
     public string? ErrorId { get; init; }
 
     public static CheckResult Pass(EtcdHostCheckKind check, string finding, object? value = null)

@@ -34,7 +34,7 @@ internal sealed record ClockSample(TimeSpan Offset, TimeSpan Uncertainty)
             return null;
         }
 
-        // Without a fraction the middle of the second is the best guess.
+        // If the host printed only whole seconds, assume the middle of that second.
         bool hasFraction = parts is [_, { Length: 9 } digits] && digits.All(char.IsAsciiDigit);
         TimeSpan fraction = hasFraction
             ? TimeSpan.FromTicks(long.Parse(parts[1], CultureInfo.InvariantCulture) / 100)

@@ -11,7 +11,7 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
-    // Ctrl+C must return to the prompt within 2 s. The remote shell has its own mechanism for stopping an unresponsive script.
+    // How long to wait for the temporary listener to stop after Ctrl+C. It is short, because the prompt must return within 2 s.
     private static readonly TimeSpan CancelledStopTimeout = TimeSpan.FromSeconds(0.3);
 
     private static readonly IHostCheck[] Checks =

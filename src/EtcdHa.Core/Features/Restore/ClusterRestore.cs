@@ -198,7 +198,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
 
-        // A run that was interrupted may have cleaned up on some hosts.
+        // Read the snapshot from a host that still has its restore record, because an interrupted attempt may have cleaned up the other
+        // hosts.
         DataPosition? position = state.Source.Content is { } content
             ? DataPosition.Of(content)
             : await HostDatabase.PositionAsync(
@@ -259,7 +260,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
     }
 
-    // The restore ID includes the image, because one etcd version may be able to bump the revision while another cannot.
+    // Returns the ID by which an interrupted restore is recognized. It includes the etcd image, because only some etcd versions can bump
+    // the revision, so data restored with different images may differ.
     private static string IdOf(RestoreSource source, EtcdTopology desired)
         => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
@@ -283,8 +285,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return null;
         }
 
-        // Do not resume once members have run with the new data: a member that lost that data must not get older data under the same
-        // cluster ID.
+        // Start a new restore instead of resuming if etcd has already run with the restored data and some member lacks that data. Resuming
+        // would give that member older data under the same cluster ID.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
         return hasRun && resumed.Pending.Length > 0 ? null : resumed;
@@ -356,7 +358,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken);
     }
 
-    // The result is cached. The first call must happen before the data is swapped, unless an interrupted run has recorded the revisions.
+    // Returns the newest revision known before the restore, and the revision to bump to. The result is cached. The first call must happen
+    // before the old data is moved aside, unless an interrupted attempt has recorded the revisions on the hosts.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions

@@ -81,7 +81,8 @@ internal sealed class RestoreApiServers(
     {
         await host.InspectAsync(cancellationToken);
 
-        // A restore drill on other hosts may use a copy of the production topology, with its control plane hosts.
+        // Skip an API server that uses none of the restored members. A test restore on other hosts may use a copy of the production
+        // topology, which still lists the production control plane.
         if (host.Found.Manifest is { } manifest
             && !ControlPlaneInspector.UsesMembers(
                 (await ControlPlaneInspector.InspectApiServerAsync(host.Session, topology, cancellationToken)).Rows))

@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Evaluates the state and the problems of a cluster. Pure.</summary>
+/// <summary>Evaluates the state and the problems of a cluster. Has no side effects.</summary>
 internal static class ClusterStatus
 {
     // etcd sends a full snapshot to a member that lags more than this (server/etcdserver: DefaultSnapshotCatchUpEntries).
@@ -116,7 +116,8 @@ internal static class ClusterStatus
     private static EtcdQuorumMember[] Reached(EtcdQuorum quorum)
         => [.. quorum.Members.Where(m => !m.IsLearner && m.Health?.MemberId is not null)];
 
-    // If a disk stalls, the alarms cannot be read. An empty list then does not mean that there are no alarms.
+    // Returns whether the member's list of alarms can be trusted. If a disk stalls, the alarms cannot be read, and the list is empty even
+    // if alarms are active.
     private static bool IsComplete(EtcdEndpointHealth? health)
         => health is { MemberId: not null, Healthy: true } or { Alarms.Count: > 0 };
 

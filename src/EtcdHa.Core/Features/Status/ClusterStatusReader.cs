@@ -41,7 +41,8 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    // The manifest on a host determines the next start. If the host was not inspected, only the running command line is known.
+    // Adds the problems that would occur at a member's next start, judging by the manifest on its host. If the host was not inspected, the
+    // running etcd's command line is used instead.
     private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
     {
         Problems =
@@ -71,7 +72,8 @@ internal sealed class ClusterStatusReader(
         ClusterHosts? hosts = throughSsh ? allHosts : null;
         var probe = new HealthProbe(new EtcdHealthClient(), throughSsh ? pooled : null, targets);
 
-        // Two timeouts can add up: first a member of the topology, then a member that is only in etcd's member list.
+        // Give each member less than half of the total time, because two members can time out in sequence: first a member of the topology,
+        // then a member that is only in etcd's member list.
         TimeSpan memberTime = time * 0.4;
         await using var health = new EtcdClusterClient(probe, hosts, stagingPath, memberTime);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -89,7 +91,8 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
-        // Firewalls often drop traffic to the peer port, and a host can be down. So the optional checks get little extra time.
+        // Once the members have been queried, give the optional checks only a little more time. They often hang, because a firewall drops
+        // traffic to the peer port or a host is down.
         await Task.WhenAny(observing);
         patience.CancelAfter(time * 0.1);
         await Task.WhenAll(observing, ending, saving, forcing, controlPlane);
@@ -106,7 +109,8 @@ internal sealed class ClusterStatusReader(
         return Evaluate(stagingPath, quorum, await ending, await saving, await controlPlane);
     }
 
-    // Hosts may have timers that were registered before topologies had a schedule.
+    // Query the hosts even if the topology has no backup schedule: older EtcdHa versions installed backup timers without recording them in
+    // the topology.
     private async Task<EtcdBackupSchedule?> ScheduleAsync(
         EtcdTopology topology, ClusterHosts? hosts, CancellationToken patience, CancellationToken cancellationToken)
     {

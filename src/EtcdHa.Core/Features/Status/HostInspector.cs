@@ -35,7 +35,7 @@ internal static class HostInspector
             Certificates(target, expected, answer));
     }
 
-    // The parent folders of the manifest and the drop-in can have any owner and mode.
+    // Leave the parent folders of the manifest and the drop-in out of the report, because they may have any owner and mode.
     private static bool IsOfMember(StepChange change) => change.Step is FileStep or DirectoryStep { Enforce: true };
 
     // The desired content depends on the kubelet version. Without a supported kubelet, the unit is reported as invalid.

@@ -3,7 +3,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Builds a report from the collected facts. Pure: the origin supplies the time and the workstation.</summary>
+/// <summary>
+/// Builds a report from the collected facts. Has no side effects: the caller supplies the time and the workstation's details.
+/// </summary>
 internal static class ReportBuilder
 {
     public static ClusterReport Build(ReportMaterial material)

@@ -21,6 +21,6 @@ internal sealed record ReportMaterial(
     /// <summary>Why no plan could be created. Null if there is a plan.</summary>
     public string? PendingProblem { get; init; }
 
-    /// <summary>The run that the report documents, if any.</summary>
+    /// <summary>The plan execution (such as an installation) that the report documents, if any.</summary>
     public EtcdRun? Run { get; init; }
 }

@@ -27,7 +27,7 @@ internal sealed class ReportStep(EtcdPlanStep step, EtcdPlanStepResult? result)
     public bool RestartsEtcd { get; } = step.RestartsEtcd;
     public ReportState? Before { get; } = step.Before is null ? null : new(step.Before);
 
-    // The plan has no hash for a file that is generated during the run, so the result's hash is used.
+    // The plan has no hash for a file that is generated while the plan runs, such as a key, so use the hash of the file that was written.
     public ReportState After { get; } = new(step.After with { Sha256 = result?.Sha256 ?? step.After.Sha256 });
     public string? Outcome { get; } = result?.Outcome.ToString();
     public string? Error { get; } = ReportText.NullIfEmpty(result?.Error);

@@ -14,7 +14,7 @@ internal static class ReportText
     /// <summary>A UTC date, <c>2026-11-26</c>.</summary>
     public static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
-    /// <summary><c>12.3 ms</c>, <c>4.56 s</c>, <c>2 min 5 s</c>.</summary>
+    /// <summary>Formats a duration, such as <c>12.3 ms</c>, <c>4.56 s</c> or <c>2 min 5 s</c>.</summary>
     public static string Duration(double seconds) => seconds switch
     {
         < 1 => string.Create(CultureInfo.InvariantCulture, $"{seconds * 1000:0.#} ms"),
@@ -23,7 +23,7 @@ internal static class ReportText
         _ => string.Create(CultureInfo.InvariantCulture, $"{Math.Floor(seconds / 60):0} min {Math.Floor(seconds % 60):0} s"),
     };
 
-    /// <summary><c>8760 h</c>, followed by the equivalent in years or days.</summary>
+    /// <summary>Formats hours, such as <c>8760 h</c>, followed by the equivalent in years or days.</summary>
     public static string Hours(double hours) => hours switch
     {
         >= 2 * 8760 => string.Create(CultureInfo.InvariantCulture, $"{hours:0.##} h ({hours / 8760:0.#} years)"),
@@ -31,7 +31,7 @@ internal static class ReportText
         _ => string.Create(CultureInfo.InvariantCulture, $"{hours:0.##} h"),
     };
 
-    /// <summary><c>1 member</c>, <c>3 members</c>.</summary>
+    /// <summary>Formats a count with its noun, such as <c>1 member</c> or <c>3 members</c>.</summary>
     public static string Counted(int count, string noun)
         => string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count is 1 or -1 ? "" : "s")}");
 

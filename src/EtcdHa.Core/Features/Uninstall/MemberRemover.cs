@@ -71,7 +71,7 @@ internal static class MemberRemover
         return Results(answer);
     }
 
-    // The script ignores signals, because the kubelet must be restarted once its drop-in is removed.
+    // The script ignores signals, so that it cannot be interrupted between removing the kubelet's drop-in and restarting the kubelet.
     private static string RemainingFilesScript(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}

@@ -12,11 +12,12 @@ namespace EtcdHa.Core.Features.Upgrade;
 /// </summary>
 internal static class ClusterDowngrade
 {
-    // The leader checks the cluster version every 4 s, and each member checks its storage version every 5 s.
+    // How long to wait for the members to report the new downgrade state. The leader checks the cluster version every 4 s, and each member
+    // checks its storage version every 5 s.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(30);
 
-    // How long to watch the members' status before trusting etcd's reply. An error may only be a lost response, and etcd 3.6 reports
-    // success for a cancellation that failed.
+    // How long to keep checking the members' status after a request to enable or cancel the downgrade, because etcd's reply is unreliable:
+    // an error may only be a lost response, and etcd 3.6 reports success for a cancellation that failed.
     private static readonly TimeSpan ConfirmationDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>

@@ -23,25 +23,32 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
 
-    // etcd's leader checks the members' versions every 4 s.
+    // How long to wait for the cluster version to follow the members' etcd version. The leader checks their versions every 4 s.
     private static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(30);
 
     private readonly Version? _oldest = Oldest(view);
 
-    /// <summary>The topologies of the upgrade path, ending with the desired one. Empty if no member reports its version.</summary>
+    /// <summary>
+    /// One topology for each stage ("hop") of a multi-step upgrade, ending with the desired topology. Empty if no member reports its etcd
+    /// version.
+    /// </summary>
     public IReadOnlyList<EtcdTopology> Hops { get; } =
         Oldest(view) is null ? [] : UpgradePath.Hops(view.Quorum.Topology, desired, [.. Running(view).Select(m => m.Version)]);
 
-    /// <summary>Whether etcd may convert the data for an older minor version. Only another upgrade can reverse that.</summary>
+    /// <summary>
+    /// Whether the operator allows converting the data for an older etcd minor version (-Downgrade). Only another upgrade can reverse that.
+    /// </summary>
     public bool MayDowngrade { get; init; }
 
     /// <summary>Whether etcd must convert the data before a member can run the desired, older version.</summary>
     public bool DowngradesData => VersionOf(desired)?.Minor < view.DataMinor;
 
-    /// <summary>Checks whether etcd must convert the data for an older version before the given hop.</summary>
+    /// <summary>
+    /// Checks whether etcd must convert the data for an older etcd version before the members change to the given topology.
+    /// </summary>
     public bool DowngradesDataBefore(EtcdTopology hop) => DowngradesData && hop == Last;
 
-    /// <summary>Checks whether a hop has a newer minor version than some member runs when that hop starts.</summary>
+    /// <summary>Checks whether the given stage of the upgrade takes any member to a newer etcd minor version.</summary>
     public bool RaisesMinor(EtcdTopology hop)
         => VersionOf(hop)?.Minor > (Hops.TakeWhile(earlier => earlier != hop).Select(VersionOf).LastOrDefault() ?? _oldest)?.Minor;
 
@@ -50,16 +57,19 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         && VersionOf(desired)?.Minor > EtcdUpgrade.LastWithV2Store;
 
     /// <summary>
-    /// The hop that installs the desired etcd version. A rollback is no longer possible once its last member is upgraded.
+    /// The stage of the upgrade that installs the desired etcd version. Once all members have completed it, a rollback is no longer
+    /// possible.
     /// </summary>
     public EtcdTopology Last => Hops.First(hop => hop.ImageTag == desired.ImageTag);
 
-    /// <summary>Whether a downgrade to a minor version below the desired one is in progress, and must be cancelled first.</summary>
+    /// <summary>
+    /// Whether a downgrade is in progress to an etcd minor version older than the desired one. That downgrade must be cancelled first.
+    /// </summary>
     public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
     /// <summary>
-    /// A member that is not healthy but may still be starting after an interrupted upgrade, or null. Its manifest has either the next
-    /// version or the oldest running version.
+    /// A member that is not healthy but may still be starting after an interrupted upgrade, or null. Its manifest has either the etcd
+    /// version that the upgrade installs next or the oldest running etcd version.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } has && (has == Next || has == _oldest)
@@ -79,7 +89,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public static string Versions(ClusterView view) => string.Join("; ", Running(view).GroupBy(m => m.Version).OrderBy(g => g.Key)
         .Select(g => $"{string.Join(", ", g.Select(m => m.Member))}: {g.Key}"));
 
-    /// <summary>Checks whether this change is a downgrade, so that its rollback leads to the newest version that a member has.</summary>
+    /// <summary>
+    /// Checks whether this change of the etcd version is a downgrade. If so, undoing it means returning to the newest etcd version that any
+    /// member has.
+    /// </summary>
     /// <param name="wasBegun">See <see cref="IsDowngrade"/>.</param>
     public bool IsDowngradeDirection(bool wasBegun)
         => DowngradesData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
@@ -106,7 +119,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             ? UpgradePath.WithTag(topology, image.Split('@')[0].Split(':')[^1]) : null;
     }
 
-    /// <summary>Runs all pre-upgrade checks, and returns one row per check.</summary>
+    /// <summary>Runs all pre-upgrade checks, and returns one result per check.</summary>
     public async Task<IReadOnlyList<EtcdUpgradeCheck>> CheckAsync(
         ClusterHosts hosts, IEtcdClusterClient health, CancellationToken cancellationToken)
     {
@@ -116,7 +129,9 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return [.. Evaluate(), .. await CheckWithEtcdAsync(health, cancellationToken), CheckImages(images), CheckDisks(disks)];
     }
 
-    /// <summary>Pulls the images of all hops on every host, including hosts whose member keeps its version for now.</summary>
+    /// <summary>
+    /// Pulls the etcd images of all stages of the upgrade on every host, including hosts whose member keeps its etcd version for now.
+    /// </summary>
     /// <exception cref="EtcdHostException"><c>ImageDigestMismatch</c>: the same tag has different digests on different hosts.</exception>
     public async Task PullAsync(ClusterContext context, CancellationToken cancellationToken)
     {
@@ -143,11 +158,12 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
     }
 
-    /// <summary>Runs the checks that need only the cluster view.</summary>
+    /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
     public IEnumerable<EtcdUpgradeCheck> Evaluate()
     {
-        // An interrupted upgrade may have left a member with an etcd version that does not start. That is only a warning, because this run
-        // replaces the version. A member that has the same version as the others is down for another reason.
+        // Find unhealthy members that an interrupted upgrade left with an etcd version that does not start. They cause only a warning,
+        // because this upgrade replaces that version. An unhealthy member with the same etcd version as the others is down for another
+        // reason.
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)

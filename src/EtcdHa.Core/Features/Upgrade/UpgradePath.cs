@@ -36,13 +36,15 @@ internal static partial class UpgradePath
             return [desired];
         }
 
-        // Change the etcd version first and the manifest format last. If an etcd version needs the new format, change the format in a hop
-        // before it. In a rollback or a resumed upgrade, members already run that version, so change both in one hop.
+        // Change the etcd version first, and the Kubernetes version (the manifest format) last. If an etcd version needs the new manifest
+        // format, change the format in a separate stage just before that version. If members already run that etcd version, as in a
+        // rollback or a resumed upgrade, change both in one stage.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // If a member already runs a newer patch of this minor version, use that patch, so that no member is downgraded on the way.
+            // For an intermediate etcd minor version, use the newest patch that any member already runs, so that no member is downgraded on
+            // the way.
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {

@@ -9,7 +9,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Upgrade;
 
-/// <summary>The operator's options for an upgrade. If both versions are null, an unfinished upgrade is rolled back.</summary>
+/// <summary>
+/// The operator's options for an upgrade. If neither an etcd version nor a Kubernetes version is given, an unfinished upgrade is rolled
+/// back.
+/// </summary>
 internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVersion, EtcdPlanSettings Install)
 {
     /// <summary>Whether to leave one member at its current version, so that a rollback stays possible.</summary>
@@ -19,12 +22,12 @@ internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVer
     public bool MayDowngrade { get; init; }
 }
 
-/// <param name="Held">The member that keeps its version; null if none does.</param>
-/// <param name="FirstPlan">The installation plan for the first hop, or null if a downgrade must be enabled or cancelled before it can be
-/// planned.</param>
+/// <param name="Held">The member that stays on its current etcd version because of -HoldLast; null if none does.</param>
+/// <param name="FirstPlan">The installation plan for the first stage of the upgrade. Null if that plan cannot be computed yet, because
+/// etcd's downgrade mode must first be enabled or cancelled.</param>
 internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, EtcdMember? Held, EtcdPlan? FirstPlan)
 {
-    /// <summary>Whether the cluster has the desired version and no earlier run has left unfinished work.</summary>
+    /// <summary>Whether the cluster has the desired etcd version and no interrupted upgrade has left unfinished work.</summary>
     public bool IsUpToDate { get; init; }
 
     public bool IsHeldAt(EtcdTopology hop) => Held is not null && hop == Upgrade.Last;
@@ -72,7 +75,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             },
             InstallPhase.Preflight(Context, Install(state, upgrade.Hops[0]), anyData: false).When(state.FirstPlan is not { IsEmpty: true }),
 
-            // Delete the record after a failure if all members have the same version: a refused or reverted upgrade is not unfinished.
+            // After a failure, delete the hosts' record of an unfinished upgrade if all members run the same etcd version. An upgrade that
+            // was refused or reverted has nothing to resume.
             .. change.Select(phase => phase with { OnFailure = EndRecordIfOneVersionAsync }),
             new("finish", "Compare the members' data, if all have the same version")
             {
@@ -97,7 +101,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
         Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
 
-        // Holding back the leader saves a leadership transfer. Once the plan is confirmed, keep that member even if the leader changes.
+        // For -HoldLast, leave the leader on its old etcd version, which saves a leadership transfer. Once the plan is confirmed, keep that
+        // choice even if the leader changes.
         IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.MembersOnOtherVersion(view, upgrade.Last) : [];
         _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
         var state = new UpgradeState(upgrade, view, _held, null);
@@ -124,7 +129,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ClusterUpgrade upgrade = state.Upgrade;
         Version version = ClusterUpgrade.VersionOf(hop)!;
 
-        // A last hop with the same image changes only the manifest, for another Kubernetes version.
+        // Name the stage after its etcd version. If an earlier stage has the same etcd version, this stage only changes the manifest
+        // format, so name it after its Kubernetes version.
         string name = upgrade.Hops.First(h => ClusterUpgrade.VersionOf(h) == version) == hop ? $"{version}" : hop.KubernetesVersion;
         EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
         EtcdMember[] restarted =
@@ -151,7 +157,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ];
     }
 
-    // The point of no return lies inside the phase: it is the restart of the last member with the old minor version.
+    // Returns the warning that -Undo stops working once the last member has restarted with the newer etcd minor version, or an empty string
+    // if that does not apply.
     private static string RollbackNotice(UpgradeState state, EtcdTopology hop)
         => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop) ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK" : "";
 
@@ -253,7 +260,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         catch (EtcdHaException e) when (upgrade.DowngradesDataBefore(hop)
             && e.Id is EtcdError.UpgradeRefused or EtcdError.PlanBreaksQuorum)
         {
-            // No member was changed.
+            // The version change was refused before any member was changed, so cancel etcd's downgrade mode again.
             await SetDowngradeAsync(null, cancellationToken);
             Context.Events.Warning("The etcd downgrade was cancelled.");
             throw;
@@ -272,7 +279,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.UpgradePaused, Context.Topology, versions) { Subject = hop };
         }
 
-        // A cancelled downgrade is over once all members have the same version again.
+        // Clear the staging folder's downgrade flag if a downgrade was undone and all members run the same etcd version again.
         Context.Staging.IsDowngrading &= upgrade.DowngradesData || isHeld;
     }
 
@@ -287,7 +294,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             return false;
         }
 
-        // The outcome Failed means that no host was changed.
+        // Record the new version in the operator's topology file, unless the outcome is Failed, which here means that no host was changed.
         if (run.Outcome != EtcdRunOutcome.Failed)
         {
             CaKeyPlacement.Record(run.Topology, run.StagingPath, Context.Events.Warning);

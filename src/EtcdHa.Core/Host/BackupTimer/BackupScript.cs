@@ -6,17 +6,16 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.BackupTimer;
 
 /// <summary>
-/// The script with which a host backs up etcd without a workstation. The leader's host takes the backup and records it in etcd. The other
-/// hosts take a backup if the current leader has no recent record, or if there is no leader. The script uses etcdctl from the running
-/// container, because hosts have none, and etcd's own client certificate. A backup file is either complete or absent, and each run writes a
-/// status.
+/// The shell script that a systemd timer runs on each host to back up etcd. The leader's host takes the backup and records it in an etcd
+/// key. The other hosts take a backup only if that record is outdated or there is no leader. The script uses etcdctl from the running
+/// container, and etcd's own client certificate. It never leaves a partial backup file, and always writes a status file.
 /// </summary>
 internal static class BackupScript
 {
     /// <summary>The folder of the backups, which are named <c>CLUSTER-TIME-rREVISION.db</c>. Several hosts may share the folder.</summary>
     public const string Folder = "/var/lib/etcdha/backups";
 
-    /// <summary>The file that holds the result of the host's last run.</summary>
+    /// <summary>The file that holds the result of the host's last backup attempt.</summary>
     public const string StatusPath = "/var/lib/etcdha/backup.status";
 
     /// <summary>With this argument the script changes nothing, and exits with 0 only on the leader's host.</summary>
@@ -25,7 +24,8 @@ internal static class BackupScript
     // Holds "MEMBER-ID UNIX-TIME" of the leader's last backup. It is outside /registry, so Kubernetes does not see it.
     private const string RecordKey = "/etcdha/last-backup";
 
-    // The leader's next backup may be late by its random delay (a twelfth of the interval) and by systemd's accuracy (a minute).
+    // The age, in backup intervals, after which the leader's backup counts as overdue. The margin covers the timer's random delay (a
+    // twelfth of the interval) and systemd's accuracy (a minute).
     private const double MaxAgeInIntervals = 1.25;
 
     // The disk space, in bytes, that must stay free after a backup, because the database may still grow.

@@ -13,8 +13,8 @@ internal sealed record ScheduledBackup(string Path, string ClusterId, DateTimeOf
 
 /// <summary>The state of the scheduled backups on a host.</summary>
 /// <param name="IsEnabled">Whether the timer is active and enabled at boot.</param>
-/// <param name="HasFailed">Whether the last run failed.</param>
-/// <param name="StatusMessage">The status message of the last run; null if there was no run.</param>
+/// <param name="HasFailed">Whether the last backup attempt failed.</param>
+/// <param name="StatusMessage">The status message of the last backup attempt; null if there was none.</param>
 internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? StatusMessage, IReadOnlyList<ScheduledBackup> Backups)
 {
     // The time format in the file names that BackupScript writes.

@@ -32,7 +32,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
 
         """;
 
-    /// <summary>Returns a result template with the fields that all certificates of a host share.</summary>
+    /// <summary>Returns a certificate status in which only the fields that are the same for all certificates of a host are set.</summary>
     /// <param name="member">The member; null for a control plane host.</param>
     public static EtcdCertificateStatus TemplateFor(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
     {
@@ -78,7 +78,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             _ => null,
             cancellationToken)).Seen.Rows;
 
-    // The first round trip reads kubeadm's default paths and the configured paths' names. A second one is needed only if they differ.
+    // The first round trip reads the certificates at kubeadm's default paths, and finds out which paths are actually configured. A second
+    // round trip is needed only if the configured paths differ.
     private async Task<(ObservedCertificates Seen, HostAnswer First)> ObserveAsync(
         HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer?, IReadOnlyList<CertificateFile>> filesOf,
         Func<string, CertificateProfile?> profileOf, CancellationToken cancellationToken)

@@ -52,9 +52,9 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // kubeadm gives a leaf its CA's notBefore, so equal values say nothing about the time of issue. Both estimates of that time can be
-        // too late: the file time after the folder was copied, and notAfter minus the validity after the validity was shortened. Use the
-        // earlier one.
+        // kubeadm copies the CA's notBefore into every certificate, so with equal notBefore values the staged certificate's issue time must
+        // be estimated. Its file time is too late if the folder was copied, and notAfter minus the validity is too late if the validity was
+        // shortened since. Use the earlier estimate.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

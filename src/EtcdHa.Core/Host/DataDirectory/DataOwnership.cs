@@ -3,12 +3,15 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>The owner of the data on a member's host, determined from the bootstrap IDs that the topology produces.</summary>
+/// <summary>
+/// The member and cluster that the data on a host belongs to. The IDs in the data are compared with the IDs computed from the topology.
+/// </summary>
 /// <param name="Text">A description of the owner, with the IDs; empty if there is no data.</param>
 internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
 {
     /// <summary>
-    /// Whether the member was recognized by the member list in its data, because it was added, repaired or moved after the bootstrap.
+    /// Whether the data was identified by the member list that is stored in it. This is needed for a member that was added, repaired or
+    /// moved after the bootstrap, because its ID cannot be computed.
     /// </summary>
     public bool IsListed { get; init; }
 
@@ -55,7 +58,8 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             ? " (the data is from a cluster with the same members and etcd's default initial-cluster-token)"
             : "";
 
-    // The kubeadm guide sets no token, so every cluster that is built that way on the same addresses has the same IDs.
+    // Returns a caveat if the IDs are not unique. The kubeadm guide sets no initial-cluster-token, so all clusters that are built that way
+    // on the same addresses have the same IDs.
     private static string SharedIds(EtcdTopology topology) => EtcdIds.AreUnique(topology)
         ? ""
         : "; without a unique initial-cluster-token, an older cluster on the same addresses would have the same IDs";

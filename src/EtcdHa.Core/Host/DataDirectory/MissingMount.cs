@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record MissingMount(string MountPoint, string Source)
 {
     /// <summary>
-    /// The shell function <c>missing_mounts DATA WAL</c>. A file system that is not mounted at boot is reported only if there is no
-    /// write-ahead log.
+    /// The shell function <c>missing_mounts DATA WAL</c>, which prints the configured mounts of these two directories that are not mounted.
+    /// A manual mount (noauto) is reported only if the write-ahead log is missing too.
     /// </summary>
     public static string Function => ShellScript.Load("missing-mounts.sh");
 

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// <summary>The record of an unfinished restore on a host, from which any workstation can resume the restore.</summary>
 /// <param name="Token">The initial-cluster-token of the restored cluster.</param>
 /// <param name="Source">The source of the restore: a snapshot's SHA-256 or a member name, plus the cluster ID and the image.</param>
-/// <param name="HasStarted">Whether members may be running with the restored data. After that, no other host gets the data with the same
-/// token.</param>
+/// <param name="HasStarted">Whether members may already be running with the restored data. If so, the data must not be restored on any
+/// further host with the same <paramref name="Token"/>.</param>
 /// <param name="HasFile">Whether the complete snapshot is on the host.</param>
 /// <param name="IsReady">Whether the member's restored data is complete but not yet moved into place.</param>
 internal sealed record RestoreRecord(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)

@@ -1,16 +1,17 @@
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// The last revision of the old cluster and the first revision of the restored cluster. Clients must never see a revision number reused. An
-/// earlier restore of the same snapshot may have left no trace, so the first revision is derived from the clock, at a higher rate than any
-/// etcd can write. The values are chosen once per restore and stored in its records, so that all members use the same.
+/// The last revision of the old cluster and the first revision of the restored cluster. Clients must never see a revision number twice,
+/// even if the same snapshot was restored before. The first revision is therefore derived from the clock, at a rate that no etcd can reach
+/// by writing. It is chosen once per restore and recorded, so that all members use the same value.
 /// </summary>
 /// <param name="NewestKnown">The highest revision in the snapshot or on any host.</param>
 internal sealed record RestoreRevisions(long NewestKnown, long First)
 {
     private const long PerSecond = 100_000;
 
-    // The revision bump if the data is already ahead of the clock. No cluster has written this many revisions since.
+    // The number of revisions to skip if the data's revision is already higher than the one derived from the clock. It exceeds what any
+    // cluster can have written since the snapshot.
     private const long FallbackBump = 1_000_000_000;
 
     private static readonly DateTimeOffset Epoch = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -6,14 +6,14 @@ namespace EtcdHa.Core.Host.Files;
 internal static class FilePlacement
 {
     /// <summary>Returns the changes that the steps need, or throws if the host has a different CA. Has no side effects.</summary>
-    /// <param name="caPath">The path of the CA certificate among the steps.</param>
+    /// <param name="caPath">The path of the CA certificate, which must be one of the files that <paramref name="steps"/> install.</param>
     /// <param name="refusal">The error to throw if the host has a different CA certificate; null to replace that certificate.</param>
     public static IReadOnlyList<StepChange> Decide(
         IReadOnlyList<HostStep> steps, HostState state, string caPath, EtcdHostException? refusal)
     {
         IReadOnlyList<StepChange> changes = StepComparer.Compare(steps, state);
 
-        // A symbolic link counts as a different CA, because the path must be a regular file.
+        // A symbolic link in place of the CA certificate counts as a different CA, because the certificate must be a regular file.
         const StepDifference OtherAuthority = StepDifference.Content | StepDifference.Kind;
         return refusal is not null
             && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherAuthority) != 0)

@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Host.Files;
 /// <param name="ConfigLines">The relevant lines of etcd's configuration file, by file path.</param>
 internal sealed record ManifestVolumes(IReadOnlyList<string> Same, IReadOnlyList<string> Empty, ILookup<string, string> ConfigLines)
 {
-    // A shell cannot parse YAML, and a second round trip would slow down every poll. So the script reports on each path that the data
-    // directory or the configuration file could map to, and the reader picks the path that PodVolumes resolves.
+    // The script reports on every host path that etcd's data directory or configuration file could map to, and PodVolumes picks the correct
+    // path afterwards. A shell cannot parse the manifest's YAML itself, and a second round trip would slow down every poll.
     private static string Function => EtcdProcess.FileFunctions + ShellScript.Load("manifest-volumes.sh");
 
     /// <summary>The value for a host whose volumes are unknown.</summary>

@@ -30,7 +30,7 @@ internal sealed class MemberFilesInspection(
     /// <summary>All paths except directories in the certificates directory (following links) and in the SSH user's <c>~/pki</c>.</summary>
     public IReadOnlyList<string> Found => found;
 
-    // The kubeadm guide copies files through the home directory, which can leave keys in ~/pki. Links there are not followed.
+    // The query also lists ~/pki, where copying files as in the kubeadm guide can leave private keys. Links there are not followed.
     /// <param name="known">Keys whose public key is already known. The host skips openssl for a file with the same checksum.</param>
     public static HostQuery<MemberFilesInspection> Query(
         string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)

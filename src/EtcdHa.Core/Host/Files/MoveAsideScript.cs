@@ -77,8 +77,8 @@ internal static class MoveAsideScript
     /// shell function <c>back</c> puts the manifest back, and so does an early exit of the script.
     /// </summary>
     /// <param name="wait">How long to wait for the processes to exit.</param>
-    /// <param name="isForGood">Whether no etcd may have run for 3 s. A crash-looping etcd is often absent, and the kubelet may start it
-    /// once more before it notices that the manifest is gone.</param>
+    /// <param name="isForGood">Whether to also wait until no etcd has been running for 3 s. A crash-looping etcd is often not running, and
+    /// the kubelet may start it once more before it notices that the manifest is gone.</param>
     /// <param name="keptAs">The path to move the manifest to; null for a timestamped name in the parent of the static pod folder.</param>
     public static string Stop(
         string manifest, IEnumerable<EtcdProcess> etcds, string data, TimeSpan wait, bool isForGood, string? keptAs = null)

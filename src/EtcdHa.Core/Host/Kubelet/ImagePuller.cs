@@ -145,7 +145,8 @@ internal static class ImagePuller
     private static string? EndpointOf(ObservedRuntime? runtime)
         => runtime?.Runtime == EtcdContainerRuntime.Docker ? null : runtime?.Endpoint;
 
-    // The kubelet may be able to pull an image that ctr cannot.
+    // Returns a hint about the containerd registry settings that ctr ignores. Because of them, the kubelet may be able to pull an image
+    // that ctr cannot.
     private static string IgnoredSettings(ImageTool tool, ObservedRuntime? runtime, string image)
     {
         string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
@@ -155,8 +156,9 @@ internal static class ImagePuller
                 + " Install crictl on the host to pull with all of containerd's settings.";
     }
 
-    // ctr takes a single directory. containerd uses the first directory of config_path that has a folder for the registry, with its port
-    // written as :5000 or as _5000_, or the folder _default (containerd: remotes/docker/config, HostDirFromRoot).
+    // ctr accepts only one hosts directory, so choose the one that containerd would use: the first directory in config_path that has a
+    // folder for the registry (port written as :5000 or _5000_) or a folder named _default (containerd: remotes/docker/config,
+    // HostDirFromRoot).
     private static string HostsScript(string? configPath, string registry)
     {
         string[] names = [registry, registry.Replace(':', '_') + "_", "_default"];

@@ -47,8 +47,8 @@ internal static class KubeletCustomSettings
                 Tell(page, texts[page], "no drop-in refers to this file any more");
             }
 
-            // The backup is named after its checksum, so a retry reuses it and other content never overwrites it. systemd reads only
-            // *.conf.
+            // Name the backup after its checksum, so that a retry reuses the backup and different content never overwrites it. systemd
+            // ignores the backup, because its name does not end in .conf.
             string kept = $"{change.Path}.{answer.State.Paths[change.Path].Sha256[..8]}";
             return Tell(change.Path, old, $"the old file is kept as {kept}")
                 ? change with { BackupPath = kept, Reason = $"{change.Reason}; the old file is kept as {kept}" }

@@ -31,10 +31,9 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRunti
 
         """;
 
-    // The kubelet binary is taken from the main unit file, because EtcdHa's drop-in may still name a previous binary. containerd's
-    // configuration may hold registry passwords, so only the lines about plugins, cgroups, config_path and the sandbox image leave the
-    // host. containerd itself dumps the configuration, which resolves imports, defaults and older formats. "started_with UNIT OPTION"
-    // prints an option of a running unit.
+    // The script reads the kubelet's path from the main unit file, because EtcdHa's drop-in may still name an older binary. It lets
+    // containerd dump its own configuration, which resolves imports, defaults and older formats. That dump may hold registry passwords, so
+    // only the lines about plugins, cgroups, config_path and the sandbox image leave the host.
     private static string Script => AnswerFunction + ShellScript.Load("kubelet-facts.sh");
 
     public static HostQuery<KubeletFacts> Query { get; } = new(

@@ -13,13 +13,14 @@ internal sealed record KubeletDecision(KubeletSettings Settings, string? Version
 /// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
 internal static class KubeletInstaller
 {
-    // Settings that cover the unit and the files of every kubelet generation, because the host is inspected before its generation is known.
+    // Placeholder settings for inspecting a host before its kubelet version is known. They cover the files of every kubelet configuration
+    // format.
     private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
 
     /// <summary>
-    /// Detects the kubelet's version and container runtime, and installs the drop-in and configuration for that kubelet generation. If
-    /// anything changed, restarts the kubelet and waits until it runs with the new files. A KubeletConfiguration from another generation is
-    /// left in place, unused.
+    /// Detects the kubelet's version and container runtime, and installs the drop-in and configuration in the format that this kubelet
+    /// version needs. If anything changed, restarts the kubelet and waits until it runs with the new files. A KubeletConfiguration file
+    /// that the new format does not use is left in place.
     /// </summary>
     /// <exception cref="EtcdHostException">
     /// The errors of <see cref="Query"/>: nothing was changed. <c>KubeletNotRunning</c>: the kubelet did not start; the message ends with

@@ -3,8 +3,9 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <summary>Detects a kubelet that belongs to a Kubernetes cluster.</summary>
 internal static class KubernetesNode
 {
-    // The running command line and the unit both count: a stopped kubelet rejoins its cluster at the next start. The unit's variables count
-    // only if its command uses variables. On a new host, kubeadm's drop-in names kubeconfig files that do not exist.
+    // Looks for a kubeconfig in both the running kubelet's command line and its systemd unit, because a stopped kubelet rejoins its cluster
+    // at the next start. The unit's environment variables are searched only if its command refers to variables. A kubeconfig counts only if
+    // the file exists, because kubeadm's drop-in names such files even on a new host.
     private const string Script = """
         shown=$(systemctl show -p MainPID -p ExecStart -p Environment -p EnvironmentFiles -- kubelet.service 2>/dev/null) || shown=
         words= variables= files= previous=

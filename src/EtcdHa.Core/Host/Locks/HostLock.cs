@@ -4,17 +4,17 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// The lock of one host. The first script that changes the host acquires the lock in the same round trip, and the run releases it at the
-/// end. Every such script first checks that this run still holds the lock. Between scripts, a heartbeat renews the lock; without heartbeats
-/// the lock expires.
+/// The lock that one command holds on one host. The first script that changes the host acquires the lock in the same round trip, and every
+/// later script first checks that the lock is still held. A heartbeat renews the lock between scripts; without heartbeats, the lock
+/// expires. The command releases the lock when it ends.
 /// </summary>
 /// <param name="shell">Returns the host's current shell, which changes after a dropped connection.</param>
 internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDisposable
 {
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(5);
 
-    // A busy host may need this long, and the next command is refused until the lock is released. After Ctrl+C, the short timeout applies
-    // instead.
+    // The timeout for releasing the lock. It is long enough for a busy host, because a lock that is not released blocks the next command.
+    // After Ctrl+C, a shorter timeout applies.
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(20);
 
     private CancellationTokenSource _ending = new();
@@ -25,11 +25,12 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private string? _seen;
 
     /// <summary>
-    /// Records the host's change counter from a response. Only the first value is kept, because decisions may rely on that response.
+    /// Remembers the host's change counter from a query, in order to detect later that another command has changed the host. Only the first
+    /// value is kept, because the planned changes may be based on the first query.
     /// </summary>
     public void RecordChangeCounter(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
-    /// <summary>Acquires the lock, or confirms that this run still holds it.</summary>
+    /// <summary>Acquires the lock, or confirms that this command still holds it.</summary>
     /// <exception cref="EtcdLockException"><c>HostLocked</c>, <c>HostLockLost</c>, <c>HostStepStillRunning</c>.</exception>
     public async Task<RemoteOutput> AcquireAsync(CancellationToken cancellationToken)
         => (await RunAsync(new RemoteScript("acquire the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
@@ -40,10 +41,10 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         => RunAsync(script with { Text = HostLockScript.Wrap(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
     /// <summary>
-    /// Acquires the lock in order to report and clean up an interrupted run. This is needed when the current run has nothing to change,
-    /// because normally the first change does both.
+    /// Acquires the lock in order to warn about an earlier, interrupted command and remove its temporary files. The first change to a host
+    /// normally does this, so this method is needed only if there is nothing to change.
     /// </summary>
-    /// <param name="openRun">The ID of the run that was unfinished when the host was inspected.</param>
+    /// <param name="openRun">The run ID of the command that was unfinished when the host was inspected.</param>
     public async Task CleanUpInterruptedRunAsync(string openRun, CancellationToken cancellationToken)
     {
         if (!_isHeld && openRun != run.Identity.RunId)
@@ -54,7 +55,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdLockException)
             {
-                // The other run is still active, and will clean up after itself.
+                // The earlier command was not interrupted: it still holds the lock, and will remove its own temporary files.
             }
         }
     }

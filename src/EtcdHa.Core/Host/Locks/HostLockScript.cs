@@ -6,21 +6,21 @@ namespace EtcdHa.Core.Host.Locks;
 /// <para>The shell scripts, run as root, that manage a host's lock and journal. Both files consist of lines with fields separated by
 /// '|'.</para>
 /// <para>The lock is a file in /run, so a reboot clears it. It records its holder and the last heartbeat, and is modified only under an
-/// advisory lock (flock). A script that changes the host holds a second flock, so no other run takes over before the script exits, even if
-/// its workstation is gone. The journal is on disk, and is replaced atomically and synced.</para>
+/// advisory lock (flock). A script that changes the host holds a second flock, so no other command takes over before the script exits, even
+/// if its workstation is gone. The journal is on disk, and is replaced atomically and synced.</para>
 /// </summary>
 internal static class HostLockScript
 {
-    /// <summary>The exit code if another run holds the lock.</summary>
+    /// <summary>The exit code if another command holds the host's lock.</summary>
     public const int Locked = 90;
 
-    /// <summary>The exit code if this run has lost the lock.</summary>
+    /// <summary>The exit code if this command has lost the host's lock.</summary>
     public const int Lost = 91;
 
-    /// <summary>The exit code if another run changed the host after this run inspected it.</summary>
+    /// <summary>The exit code if another command changed the host after this command inspected it.</summary>
     public const int ChangedMeanwhile = 92;
 
-    /// <summary>The exit code if a step of an earlier run is still running.</summary>
+    /// <summary>The exit code if a script of an earlier command is still running on the host.</summary>
     public const int StepRunning = 93;
 
     /// <summary>The exit code if the host has no flock command.</summary>
@@ -30,7 +30,7 @@ internal static class HostLockScript
     public const string StartMarker = "begun|";
 
     /// <summary>
-    /// The script that is added to every host query. It prints the host's change counter and the ID of any unfinished run.
+    /// The script that is added to every host query. It prints the host's change counter and the run ID of any unfinished command.
     /// </summary>
     public const string ChangeCounterQuery = Changes + """
         changes; printf 'changes|%s\n' "$changes"
@@ -38,7 +38,7 @@ internal static class HostLockScript
 
         """;
 
-    /// <summary>The read-only script that prints the lock and every run in the journal, newest last.</summary>
+    /// <summary>The read-only script that prints the lock and every command in the host's journal, newest last.</summary>
     public static string ReadJournal => Functions + """
         now
         [ ! -e /run/etcdha/step ] || flock -n /run/etcdha/step true || busy=1
@@ -52,8 +52,8 @@ internal static class HostLockScript
     // These functions must work in dash, bash and BusyBox. BusyBox's flock has no -w option.
     private static string Functions => Changes + ShellScript.Load("lock-functions.sh");
 
-    // Acquiring the lock also removes an interrupted run's temporary files from the directories in its journal. That is safe, because none
-    // of its scripts is still running.
+    // Acquiring the lock also removes the temporary files of an interrupted command, from the directories that its journal lists. That is
+    // safe, because none of that command's scripts is still running.
     private static string Begin => ShellScript.Load("lock-acquire.sh");
 
     // An exit code of 128 or more means that a signal stopped the script.
@@ -71,21 +71,23 @@ internal static class HostLockScript
 
     private const string AddRun = "[ -f \"$journal\" ] || who | write_journal\n";
 
-    /// <summary>Returns a script that only acquires the lock, or confirms that this run holds it.</summary>
+    /// <summary>Returns a script that only acquires the lock, or confirms that this command holds it.</summary>
     public static string Acquire(HostRun run, bool isHeld)
         => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{StartMarker}'\n";
 
     /// <summary>
     /// Wraps a script that changes the host, so that it runs under the lock and its start and end are recorded in the journal.
     /// </summary>
-    /// <param name="isHeld">Whether this run has already acquired the lock. If so, the script fails unless the run still holds it.</param>
-    /// <param name="seen">The host's change counter when this run inspected the host; null to skip that check.</param>
+    /// <param name="isHeld">Whether this command has already acquired the lock. If so, the script fails unless the command still holds
+    /// it.</param>
+    /// <param name="seen">The host's change counter at the time when this command inspected the host; null to skip the check for changes by
+    /// other commands.</param>
     /// <param name="stages">The directories in which a power failure could leave the script's temporary files.</param>
     public static string Wrap(HostRun run, bool isHeld, string? seen, string step, IEnumerable<string> stages, string text)
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
 
-        // If a signal stops the script, the outer shell keeps the flock until the script has exited, so no other run takes over early.
+        // If a signal stops the script, the outer shell keeps the flock until the script has exited, so no other command takes over early.
         return Variables(run, isHeld, seen) + Functions + Begin + $$"""
             count
             { [ -f "$journal" ] || who; {{string.Concat(staged)}}printf 'step|%s|%s\n' "$clock" {{Quote(step)}}; } | write_journal
@@ -110,7 +112,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// Returns a script that releases the lock once no step is running. It archives the journal if the last step has finished.
+    /// Returns a script that releases the lock once none of this command's scripts is running. It archives the journal if the last script
+    /// has finished.
     /// </summary>
     public static string Release(HostRun run) => Variables(run, true, null) + $"failed={(run.HasFailed ? 1 : "")}\n" + Functions + """
         exec 8>>/run/etcdha/step
@@ -126,7 +129,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// The script that breaks the current lock and prints its holder. It fails if a step is still running after ten seconds.
+    /// The script that breaks the current lock and prints its holder. It fails if one of the holder's scripts is still running after ten
+    /// seconds.
     /// </summary>
     public static string Break => Functions + """
         [ -e "$lock" ] || exit 0

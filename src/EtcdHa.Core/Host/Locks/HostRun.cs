@@ -2,11 +2,16 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>The identity and the log of a run that changes hosts. A session without a run is read-only.</summary>
+/// <summary>
+/// The identity and the log of one execution of a cmdlet that changes hosts. A <see cref="HostSession"/> that has no <see cref="HostRun"/>
+/// is read-only.
+/// </summary>
 internal sealed record HostRun(RunIdentity Identity, OperationLog Log)
 {
     public LockTimes Times { get; init; } = LockTimes.Default;
 
-    /// <summary>Whether the run failed in a way that no step's exit code shows, for example because etcd did not become healthy.</summary>
+    /// <summary>
+    /// Whether the cmdlet failed in a way that no script's exit code shows, for example because etcd did not become healthy.
+    /// </summary>
     public bool HasFailed { get; set; }
 }

@@ -2,7 +2,7 @@ namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>The timing of a host lock. Expiry is measured in seconds of host uptime, so setting the clock cannot expire a lock.</summary>
 /// <param name="Heartbeat">The interval between two heartbeats.</param>
-/// <param name="Expiry">The time after the last heartbeat at which another run may take over the lock.</param>
+/// <param name="Expiry">The time after the last heartbeat at which another command may take over the lock.</param>
 internal sealed record LockTimes(TimeSpan Heartbeat, TimeSpan Expiry)
 {
     /// <summary>

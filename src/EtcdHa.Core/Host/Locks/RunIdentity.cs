@@ -4,7 +4,8 @@ using System.Security.Cryptography;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// The identity of a run. It is written to the hosts' locks and journals, so that other operators can see who changes the cluster.
+/// The identity of one execution of a cmdlet (a run). It is written to the hosts' locks and journals, so that other operators can see who
+/// is changing the cluster.
 /// </summary>
 /// <param name="RunId">A unique ID made of a timestamp and a random suffix. It contains only letters, digits and '-'.</param>
 /// <param name="Owner"><c>user@workstation</c>.</param>
@@ -12,7 +13,7 @@ namespace EtcdHa.Core.Host.Locks;
 /// <param name="PlanHash">The hash of the plan that is run; empty for a cmdlet without a plan.</param>
 internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, string Command, string Cluster, string PlanHash)
 {
-    /// <summary>Creates the identity of a new run in this process, with a unique ID.</summary>
+    /// <summary>Creates the identity of a new cmdlet execution in this process, with a unique ID.</summary>
     public static RunIdentity OfThisProcess(string command, DateTimeOffset now) => new(
         now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z-'", CultureInfo.InvariantCulture)
             + Convert.ToHexString(RandomNumberGenerator.GetBytes(4)).ToLowerInvariant(),

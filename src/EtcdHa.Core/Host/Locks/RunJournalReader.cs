@@ -8,7 +8,10 @@ namespace EtcdHa.Core.Host.Locks;
 /// </summary>
 internal static class RunJournalReader
 {
-    /// <summary>Returns every run on a host, newest first. The lock holder is included even if it is not in the journal.</summary>
+    /// <summary>
+    /// Returns every cmdlet execution (run) that a host has recorded, newest first. The lock's holder is included even if it is not in the
+    /// journal.
+    /// </summary>
     /// <param name="answer">The output of <see cref="HostLockScript.ReadJournal"/>.</param>
     public static IReadOnlyList<EtcdRunJournal> ReadAll(RemoteAnswer answer)
     {
@@ -22,7 +25,7 @@ internal static class RunJournalReader
         return [.. runs.OrderByDescending(r => r.StartedAt)];
     }
 
-    /// <summary>Returns the run that holds the lock; null if the host is not locked or the lock has expired.</summary>
+    /// <summary>Returns the cmdlet execution that holds the lock; null if the host is not locked or the lock has expired.</summary>
     public static EtcdRunJournal? Holder(RemoteAnswer answer)
     {
         Dictionary<string, string> fields = Fields(answer.Values("lock"));
@@ -39,7 +42,9 @@ internal static class RunJournalReader
             : Run(answer.Host, fields, [], EtcdRunState.Running) with { LastHeartbeat = beat, ExpiresAt = expires, IsStepRunning = isBusy };
     }
 
-    /// <summary>Returns the interrupted run whose journal was found when the lock was acquired; null if there is none.</summary>
+    /// <summary>
+    /// Returns the interrupted cmdlet execution whose journal was found when the lock was acquired; null if there is none.
+    /// </summary>
     public static EtcdRunJournal? Earlier(RemoteAnswer answer) => Journals(answer, "earlier", null).FirstOrDefault();
 
     private static IEnumerable<EtcdRunJournal> Journals(RemoteAnswer answer, string name, EtcdRunJournal? holder)

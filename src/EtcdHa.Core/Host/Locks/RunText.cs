@@ -3,7 +3,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>Builds the errors and warnings about other runs.</summary>
+/// <summary>Builds the errors and warnings about other commands that hold a host's lock or were interrupted.</summary>
 internal static class RunText
 {
     /// <summary>
@@ -47,7 +47,7 @@ internal static class RunText
             + "This run cleans up its temporary files and continues from there.";
     }
 
-    /// <summary>Describes a run by its owner, process, command and start time.</summary>
+    /// <summary>Describes a cmdlet execution by its owner, process, command and start time.</summary>
     public static string Describe(EtcdRunJournal run) => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
 
     private static string Time(DateTimeOffset? time)

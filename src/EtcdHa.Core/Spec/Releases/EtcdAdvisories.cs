@@ -30,22 +30,25 @@ internal static class EtcdAdvisories
         (new(3, 6, 0), new(3, 6, 5), Defragmentation + "3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
-    // kubeadm's default images have this defect too, so it is listed separately. Otherwise every new topology would warn about it.
+    // The etcd versions without a time limit for TLS handshakes. kubeadm's default images are affected too, so these versions are listed
+    // separately. Otherwise every new topology would cause a warning.
     private static readonly (Version From, Version Before)[] WithoutHandshakeLimit =
         [(new(3, 5, 0), new(3, 5, 33)), (new(3, 6, 0), new(3, 6, 14)), (new(3, 7, 0), new(3, 7, 1))];
 
-    /// <summary>Returns the advisories to show when a cluster is created with this version.</summary>
+    /// <summary>Returns the advisories to show when a cluster is created with this etcd version.</summary>
     public static IEnumerable<string> Of(Version etcd)
         => All.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} {a.Text}");
 
-    /// <summary>Returns the advisories for the etcd version of a topology. A tag that is not a version has none.</summary>
+    /// <summary>
+    /// Returns the advisories for the etcd version of a topology. The list is empty if the image tag contains no version.
+    /// </summary>
     public static IEnumerable<string> Of(EtcdTopology topology)
         => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } etcd ? Of(etcd) : [];
 
-    /// <summary>The oldest patch release of each minor version that has no advisory, newest first.</summary>
+    /// <summary>For each etcd minor version, the oldest patch release that has no advisory. The newest minor version is first.</summary>
     public static IEnumerable<Version> Recommended => WithoutHandshakeLimit.Select(a => a.Before).OrderDescending();
 
-    /// <summary>Returns all advisories for a version that a cluster runs or is being upgraded to.</summary>
+    /// <summary>Returns all advisories for an etcd version that a cluster runs or is being upgraded to.</summary>
     public static IEnumerable<string> AllOf(Version etcd) => Of(etcd).Concat(
         WithoutHandshakeLimit.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} allows a denial of service: anyone "
             + $"who can reach its ports can keep TLS handshakes open indefinitely. Use {a.Before} or newer (GHSA-6vch-q96h-7gc3)."));

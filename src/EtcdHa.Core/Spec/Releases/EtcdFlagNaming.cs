@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Renames extra arguments to match an etcd version. etcd 3.6 turned some experimental flags into feature gates and removed the prefix from
-/// the others. etcd 3.7 removed the old names. A name that the version supports is kept, unless the manifest already has the flag's other
-/// name.
+/// Renames extra arguments to match an etcd version. etcd 3.6 turned some experimental flags into feature gates and removed the
+/// <c>experimental-</c> prefix from the rest. etcd 3.7 removed the old names. An argument that the etcd version supports is renamed only if
+/// the manifest would otherwise have both the old and the new name.
 /// </summary>
 internal static class EtcdFlagNaming
 {
@@ -18,8 +18,8 @@ internal static class EtcdFlagNaming
             return topology;
         }
 
-        // A member's argument replaces the topology's argument of the same name, which replaces kubeadm's. So a new feature-gates argument
-        // must also include the gates of the argument that it replaces.
+        // Arguments of the same name replace each other: the member's replaces the topology's, and the topology's replaces kubeadm's
+        // default. So a new feature-gates argument must repeat the gates of the argument that it replaces.
         EtcdNameValue[] beside = [.. VersionGate.DefaultArguments(topology)];
         EtcdNameValue[] all = Rename(topology.ExtraArgs, etcd, beside);
         beside = [.. all, .. beside.Where(b => all.All(a => a.Name != b.Name))];

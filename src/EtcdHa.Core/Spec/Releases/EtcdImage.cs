@@ -32,7 +32,7 @@ internal static partial class EtcdImage
         return match.Success ? new Version(Part(1), Part(2), Part(3)) : null;
     }
 
-    /// <summary>Returns the minor version, such as 6 for <c>3.6.8</c>, or null if the text does not start with a version.</summary>
+    /// <summary>Returns the etcd minor version, such as 6 for <c>3.6.8</c>, or null if the text does not start with a version.</summary>
     internal static int? MinorOf(string? version) => VersionOf(version ?? "")?.Minor;
 
     /// <summary>

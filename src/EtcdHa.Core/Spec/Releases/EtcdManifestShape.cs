@@ -49,7 +49,9 @@ internal sealed record EtcdManifestShape
     /// <summary>Whether the probes use the named port <c>probe-port</c>. These manifests also omit <c>creationTimestamp</c>.</summary>
     public bool NamesProbePort { get; init; }
 
-    /// <summary>Returns the default arguments that etcd 3.6 renamed.</summary>
+    /// <summary>
+    /// Returns those of kubeadm's default etcd arguments that etcd 3.6 renamed, under either their old or their new names.
+    /// </summary>
     public IEnumerable<EtcdNameValue> RenamedArguments(bool usesCurrentFlagNames)
     {
         if (ChecksCorruption)

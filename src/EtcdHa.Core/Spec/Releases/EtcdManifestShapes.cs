@@ -10,29 +10,35 @@ internal static class EtcdManifestShapes
     public static EtcdManifestShape V1_13 { get; } = new();
     public static EtcdManifestShape V1_14 { get; } = V1_13 with { Annotation = EtcdManifestAnnotation.None };
 
-    /// <summary>Adds the metrics listener (#81385).</summary>
+    /// <summary>The manifest of kubeadm 1.16, which adds the metrics listener (#81385).</summary>
     public static EtcdManifestShape V1_16 { get; } = V1_14 with { ListensForMetrics = true };
 
-    /// <summary>Adds IPv6 loopback (#85745) and the advertise-client-urls annotation.</summary>
+    /// <summary>The manifest of kubeadm 1.18, which adds IPv6 loopback (#85745) and the advertise-client-urls annotation.</summary>
     public static EtcdManifestShape V1_18 { get; } =
         V1_16 with { Annotation = EtcdManifestAnnotation.AdvertiseClientUrls, UsesIPv6Loopback = true };
 
-    /// <summary>Changes the priority class (#90063) and adds the startup probe.</summary>
+    /// <summary>The manifest of kubeadm 1.19, which changes the priority class (#90063) and adds the startup probe.</summary>
     public static EtcdManifestShape V1_19 { get; } = V1_18 with { StartupPath = "/health", PriorityClass = "system-node-critical" };
 
-    /// <summary>Adds resource requests (#94479).</summary>
+    /// <summary>The manifest of kubeadm 1.20, which adds resource requests (#94479).</summary>
     public static EtcdManifestShape V1_20 { get; } = V1_19 with { RequestsResources = true, RequestsEphemeralStorage = true };
 
-    /// <summary>Removes the ephemeral storage request, in 1.20.8 (#102704) and 1.21.2 (#102705).</summary>
+    /// <summary>The manifest of kubeadm 1.20.8 (#102704) and 1.21.2 (#102705), which removes the ephemeral storage request.</summary>
     public static EtcdManifestShape V1_20_8 { get; } = V1_20 with { RequestsEphemeralStorage = false };
 
-    /// <summary>Adds the seccomp profile and has no ephemeral storage request (#100234, #102673).</summary>
+    /// <summary>
+    /// The manifest of kubeadm 1.22, which adds the seccomp profile and has no ephemeral storage request (#100234, #102673).
+    /// </summary>
     public static EtcdManifestShape V1_22 { get; } = V1_20_8 with { SetsSeccompProfile = true };
 
-    /// <summary>Adds the initial corruption check, in 1.22.10 (#109076), 1.23.7 (#109075) and 1.24 (#109074).</summary>
+    /// <summary>
+    /// The manifest of kubeadm 1.22.10 (#109076), 1.23.7 (#109075) and 1.24 (#109074), which adds the initial corruption check.
+    /// </summary>
     public static EtcdManifestShape V1_22_10 { get; } = V1_22 with { ChecksCorruption = true };
 
-    /// <summary>Changes the probe paths and adds watch progress notifications (#110072, #110744, #111383).</summary>
+    /// <summary>
+    /// The manifest of kubeadm 1.25, which changes the probe paths and adds watch progress notifications (#110072, #110744, #111383).
+    /// </summary>
     public static EtcdManifestShape V1_25 { get; } = V1_22_10 with
     {
         LivenessPath = "/health?exclude=NOSPACE&serializable=true",
@@ -40,19 +46,25 @@ internal static class EtcdManifestShapes
         NotifiesWatchProgress = true,
     };
 
-    /// <summary>Adds the numeric priority, in 1.25.12 (#119118), 1.26.7 (#119117) and 1.27 (#114338).</summary>
+    /// <summary>
+    /// The manifest of kubeadm 1.25.12 (#119118), 1.26.7 (#119117) and 1.27 (#114338), which adds the numeric pod priority.
+    /// </summary>
     public static EtcdManifestShape V1_25_12 { get; } = V1_25 with { WritesPriority = true };
 
-    /// <summary>Switches the probes to /livez and /readyz, and adds a readiness probe (#124465).</summary>
+    /// <summary>
+    /// The manifest of kubeadm 1.31, which switches the probes to /livez and /readyz, and adds a readiness probe (#124465).
+    /// </summary>
     public static EtcdManifestShape V1_31 { get; } =
         V1_25_12 with { LivenessPath = "/livez", ReadinessPath = "/readyz", StartupPath = "/readyz" };
 
-    /// <summary>Stops sorting extra arguments (#135400), in 1.32.12 (#135850) and 1.33.8 (#135851).</summary>
+    /// <summary>The manifest of kubeadm 1.32.12 (#135850) and 1.33.8 (#135851), which no longer sorts extra arguments (#135400).</summary>
     public static EtcdManifestShape V1_32_12 { get; } = V1_31 with { SortsExtraArgs = false };
 
-    /// <summary>Names the probe port and omits creationTimestamp (#132776, #132838).</summary>
+    /// <summary>The manifest of kubeadm 1.34, which names the probe port and omits creationTimestamp (#132776, #132838).</summary>
     public static EtcdManifestShape V1_34 { get; } = V1_31 with { NamesProbePort = true };
 
-    /// <summary>Stops sorting extra arguments (#135400), in 1.34.4 (#135852), 1.35.1 (#135853) and 1.36.</summary>
+    /// <summary>
+    /// The manifest of kubeadm 1.34.4 (#135852), 1.35.1 (#135853) and 1.36, which no longer sorts extra arguments (#135400).
+    /// </summary>
     public static EtcdManifestShape V1_34_4 { get; } = V1_34 with { SortsExtraArgs = false };
 }

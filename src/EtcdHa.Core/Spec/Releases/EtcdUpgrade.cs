@@ -8,10 +8,12 @@ namespace EtcdHa.Core.Spec.Releases;
 /// </summary>
 internal static class EtcdUpgrade
 {
-    /// <summary>The first minor version that can convert its data for the previous minor version (Downgrade API).</summary>
+    /// <summary>
+    /// The first etcd minor version that can convert its data to the format of the previous minor version (Downgrade API).
+    /// </summary>
     public const int FirstWithDowngrade = 6;
 
-    /// <summary>The last minor version that starts if the data still contains keys from etcd v2 clients.</summary>
+    /// <summary>The last etcd minor version that starts if the data still contains keys from etcd v2 clients.</summary>
     public const int LastWithV2Store = 5;
 
     /// <summary>The argument that lets etcd 3.6 start even if the data contains v2 keys.</summary>
@@ -20,7 +22,7 @@ internal static class EtcdUpgrade
     /// <summary>The first etcd version whose etcdutl can check for v2 keys.</summary>
     public static readonly Version FirstWithV2StoreCheck = new(3, 5, 18);
 
-    // The minimum version from which to upgrade, keyed by target minor version. Source: etcd.io/docs, upgrade_3_6 and upgrade_3_7.
+    // For each etcd minor version, the oldest etcd version that can be upgraded to it. Source: etcd.io/docs, upgrade_3_6 and upgrade_3_7.
     private static readonly ImmutableDictionary<int, Version> Before = ImmutableDictionary.CreateRange(
     [
         KeyValuePair.Create(6, new Version(3, 5, 32)),
@@ -31,8 +33,8 @@ internal static class EtcdUpgrade
     /// Returns the shortest upgrade path: the versions that all members must run in turn, ending with the desired version. Each
     /// intermediate version is the newest patch release that kubeadm installs, unless etcd requires a newer patch release.
     /// </summary>
-    /// <param name="oldest">The oldest version that a member runs.</param>
-    /// <param name="desired">The desired version, with the same or a newer minor version.</param>
+    /// <param name="oldest">The oldest etcd version that a member runs.</param>
+    /// <param name="desired">The desired etcd version. Its minor version must not be older than that of <paramref name="oldest"/>.</param>
     public static IReadOnlyList<Version> Path(Version oldest, Version desired)
     {
         List<Version> path = [];
@@ -54,8 +56,8 @@ internal static class EtcdUpgrade
     /// Returns the downgrade path, ending with the desired version. The path moves one minor version at a time, and uses only intermediate
     /// versions from which the members can be upgraded again.
     /// </summary>
-    /// <param name="newest">The newest version that a member runs.</param>
-    /// <param name="desired">The desired version.</param>
+    /// <param name="newest">The newest etcd version that a member runs.</param>
+    /// <param name="desired">The desired etcd version.</param>
     public static IReadOnlyList<Version> Rollback(Version newest, Version desired)
         => [.. Path(desired, newest).SkipLast(1).Reverse(), desired];
 }

@@ -1,8 +1,9 @@
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <param name="Since">The versions that added the feature, in ascending order: one for each minor version that received it. All later
-/// minor versions have the feature.</param>
-/// <param name="RemovedIn">The version that removed the feature, or null if it was not removed.</param>
+/// <summary>The etcd versions that support a flag or another feature.</summary>
+/// <param name="Since">The etcd versions that added the feature, in ascending order: one patch release for each minor version that received
+/// the feature. All later minor versions have the feature.</param>
+/// <param name="RemovedIn">The etcd version that removed the feature, or null if the feature was not removed.</param>
 internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? RemovedIn)
 {
     /// <param name="since">Versions separated by spaces.</param>

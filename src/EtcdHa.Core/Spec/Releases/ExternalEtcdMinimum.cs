@@ -18,7 +18,7 @@ internal static class ExternalEtcdMinimum
             return null;
         }
 
-        // The minimum itself may have no image, and newer patch releases have fewer known defects.
+        // Recommend the newest etcd patch release rather than kubeadm's minimum, which may have no image and has more known defects.
         Version advised = KubernetesReleases.NewestEtcd(minimum.Minor)!;
         return $"kubeadm {kubeadm} requires an external etcd of version {minimum} or newer, and the topology has etcd {etcd}: kubeadm init "
             + $"will fail its preflight check ExternalEtcdVersion. To upgrade a running cluster, run Update-EtcdCluster -EtcdVersion "

@@ -8,10 +8,12 @@ internal static class KubeadmImages
     /// <summary>kubeadm's default image repository before registry.k8s.io; kubernetes/kubernetes#109938.</summary>
     public const string OldRepository = "k8s.gcr.io";
 
-    /// <summary>The first minor version whose CoreDNS image is coredns/coredns. This applies only to the default repository.</summary>
+    /// <summary>
+    /// The first Kubernetes minor version whose CoreDNS image is coredns/coredns. This applies only to the default repository.
+    /// </summary>
     private const int CoreDnsInFolderFrom = 21;
 
-    /// <summary>The first minor version that lists the etcd image last. Earlier versions list CoreDNS last.</summary>
+    /// <summary>The first Kubernetes minor version whose kubeadm lists the etcd image last. Earlier versions list CoreDNS last.</summary>
     private const int EtcdLastFrom = 29;
 
     /// <summary>Returns all images in kubeadm's order. The etcd image comes from the topology.</summary>

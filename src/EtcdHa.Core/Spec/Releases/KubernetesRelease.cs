@@ -7,16 +7,23 @@ internal sealed record KubernetesRelease
 {
     public required int Minor { get; init; }
 
-    /// <summary>The newest patch release whose etcd image is known. Later patch releases are assumed to be the same.</summary>
+    /// <summary>
+    /// The newest Kubernetes patch release whose etcd image is known. Later patch releases are assumed to use the same image.
+    /// </summary>
     public required int CheckedPatch { get; init; }
 
-    /// <summary>Whether this module's output for this version was compared with the output of a released kubeadm.</summary>
+    /// <summary>
+    /// Whether the files that EtcdHa generates for this Kubernetes version were compared with the output of a released kubeadm.
+    /// </summary>
     public bool IsCompared { get; init; } = true;
 
     /// <summary>The etcd image tags, each with the first patch release that uses it, in ascending order starting at patch 0.</summary>
     public required ImmutableArray<(int FromPatch, string Tag)> EtcdTags { get; init; }
 
-    /// <summary>The etcd image tags that this kubeadm uses for a cluster of the previous minor, by kubeadm's patch.</summary>
+    /// <summary>
+    /// The etcd image tags that this kubeadm uses for the previous Kubernetes minor version, each with the first kubeadm patch release that
+    /// uses the tag.
+    /// </summary>
     public required ImmutableArray<(int FromPatch, string Tag)> PreviousMinorEtcdTags { get; init; }
 
     /// <summary>
@@ -41,10 +48,10 @@ internal sealed record KubernetesRelease
     /// <summary>Whether kubeadm supports <c>encryptionAlgorithm: ECDSA-P384</c> (1.34 and newer).</summary>
     public required bool SupportsEcdsaP384 { get; init; }
 
-    /// <summary>The manifest shapes, each with the first patch release that uses it.</summary>
+    /// <summary>The variants of kubeadm's etcd manifest, each with the first patch release that uses it.</summary>
     internal ImmutableArray<(int FromPatch, EtcdManifestShape Shape)> Shapes { get; init; } = [];
 
-    /// <summary>The newest known patch release of this minor version.</summary>
+    /// <summary>The newest known patch release of this Kubernetes minor version.</summary>
     public KubernetesVersion Newest => new(1, Minor, CheckedPatch);
 
     public string EtcdTag(int patch) => EtcdTags.At(patch);
@@ -62,7 +69,9 @@ internal enum EtcdFlagNames
     /// <summary><c>experimental-initial-corrupt-check</c> and <c>experimental-watch-progress-notify-interval</c>.</summary>
     Experimental,
 
-    /// <summary>The new names if the image tag is a semantic version of at least 3.6.0, else the experimental ones.</summary>
+    /// <summary>
+    /// kubeadm uses the new flag names if the etcd image tag is a semantic version of at least 3.6.0, and otherwise the experimental names.
+    /// </summary>
     ByImageTag,
 
     /// <summary><c>feature-gates=InitialCorruptCheck=true</c> and <c>watch-progress-notify-interval</c>, regardless of the image.</summary>

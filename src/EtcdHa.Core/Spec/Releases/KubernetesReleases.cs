@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Spec.Releases;
 /// </summary>
 internal static class KubernetesReleases
 {
-    /// <summary>All known minor versions, oldest first.</summary>
+    /// <summary>All known Kubernetes minor versions, oldest first.</summary>
     public static ImmutableArray<KubernetesRelease> All { get; } =
     [
         Release(13, 12, null, "3.1", [(0, "1.2.6")], [(0, "3.2.24")], [(0, EtcdManifestShapes.V1_13)]),
@@ -64,16 +64,18 @@ internal static class KubernetesReleases
         Release(37, 1, 0, "3.10.2", [(0, "v1.14.6")], [(0, "3.7.0-0")], [(0, EtcdManifestShapes.V1_34_4)]) with { IsCompared = false },
     ];
 
-    /// <summary>The known minor versions as text for messages: <c>1.31, 1.32, …</c>.</summary>
+    /// <summary>The known Kubernetes minor versions as text for messages: <c>1.31, 1.32, …</c>.</summary>
     public static string Known { get; } = string.Join(", ", All);
 
-    /// <summary>The newest version that was compared with a real kubeadm. This is a topology's default Kubernetes version.</summary>
+    /// <summary>
+    /// The default Kubernetes version of a topology: the newest version for which EtcdHa's output was compared with a real kubeadm.
+    /// </summary>
     public static string NewestVersion { get; } = All.Last(release => release.IsCompared).Newest.ToString();
 
-    /// <param name="imageTag">The etcd image tag, if specified. With a tag, a minor version newer than the table is treated like the newest
-    /// known version. Topology validation warns about this.</param>
-    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>: the version is not in the table, so its etcd image is
-    /// unknown.</exception>
+    /// <param name="imageTag">The etcd image tag, if specified. With a tag, a Kubernetes minor version that is newer than all in
+    /// <see cref="All"/> is treated like the newest known version. Topology validation warns about this.</param>
+    /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>: the Kubernetes version is not in <see cref="All"/>, so
+    /// its etcd image is unknown.</exception>
     public static KubernetesRelease Find(KubernetesVersion version, string? imageTag = null) =>
         All.FirstOrDefault(r => version.Major == 1 && r.Minor == version.Minor)
             ?? (imageTag is not null && version.Major == 1 && version.Minor > All[^1].Minor ? All[^1] with { Minor = version.Minor } : null)
@@ -84,9 +86,9 @@ internal static class KubernetesReleases
         => Find(KubernetesVersion.Parse(topology.KubernetesVersion), topology.ImageTag);
 
     /// <summary>
-    /// Returns the etcd image tag that a kubeadm version uses for a Kubernetes version. kubeadm has one tag per minor version
-    /// (constants.SupportedEtcdVersion), so the Kubernetes patch release does not matter. A minor version newer than kubeadm gets the tag
-    /// for kubeadm's own version.
+    /// Returns the etcd image tag that a kubeadm version uses for a Kubernetes version. kubeadm has one tag per Kubernetes minor version
+    /// (constants.SupportedEtcdVersion), so the Kubernetes patch release does not matter. If the Kubernetes version is newer than kubeadm,
+    /// the result is the tag for kubeadm's own version.
     /// </summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>.</exception>
     internal static string EtcdTag(KubernetesVersion kubernetes, KubernetesVersion kubeadm)
@@ -125,8 +127,8 @@ internal static class KubernetesReleases
                 _ => [.. etcdTags],
             },
 
-            // The golden files have the value of each release that conda-forge serves. The patch releases at which the value changes are
-            // from the table etcd_min_versions of kubesphere/kubekey.
+            // Sources for kubeadm's minimum etcd version: the golden files of each kubeadm release on conda-forge. The patch releases at
+            // which the minimum changes come from etcd_min_versions in kubesphere/kubekey.
             MinimumExternalEtcd = minor switch
             {
                 <= 27 => [(0, new(3, 2, 18))],

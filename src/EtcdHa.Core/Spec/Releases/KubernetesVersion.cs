@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// A released Kubernetes version. Major, minor and patch are all required. kubeadm treats <c>v1.36</c> or <c>stable-1</c> as a label and
-/// resolves it online (util/version.go), so two runs could get different versions.
+/// A released Kubernetes version. Major, minor and patch are all required, because kubeadm resolves a label such as <c>v1.36</c> or
+/// <c>stable-1</c> online (util/version.go), and the result can change over time.
 /// </summary>
 internal readonly partial record struct KubernetesVersion(int Major, int Minor, int Patch)
 {

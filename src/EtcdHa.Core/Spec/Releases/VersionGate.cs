@@ -15,11 +15,12 @@ internal static class VersionGate
     /// <summary>The features that the manifest's probes require from the etcd image.</summary>
     private static readonly (Func<EtcdManifestShape, bool> Asks, EtcdVersionSpan Has, string Reason)[] Probes =
     [
-        // etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5 (#17039); kubernetes/kubernetes#124465.
+        // Sources for /livez and /readyz: etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5 (#17039); kubernetes/kubernetes#124465.
         (shape => shape.ReadinessPath is not null, EtcdVersionSpan.Of("3.4.29 3.5.11", null),
             "the manifest's probes use /livez and /readyz, which"),
 
-        // kubeadm util/staticpod EtcdProbe before kubernetes/kubernetes#81385. Kubernetes' etcd 3.6 images have no shell.
+        // Before kubernetes/kubernetes#81385, kubeadm's probe ran a shell command (util/staticpod EtcdProbe). Kubernetes' etcd 3.6 images
+        // have no shell.
         (shape => !shape.ListensForMetrics, EtcdVersionSpan.Of("3.2.0", "3.6.0"),
             "the manifest's probe needs a shell in the image, which"),
     ];
@@ -44,7 +45,7 @@ internal static class VersionGate
                 EtcdError.ImageTagIncompatible, tag, topology.KubernetesVersion, reason, NearestPairs(topology));
         }
 
-        // A non-default metrics port also adds an extra argument.
+        // A non-default metrics port adds --listen-metrics-urls, so check that the etcd version supports that flag too.
         bool movesMetrics = topology.Members.Any(m => (m.MetricsPort ?? topology.MetricsPort) != EtcdManifestShape.KubeadmMetricsPort);
         string[] moved = movesMetrics ? [EtcdFlags.ListenMetricsUrls] : [];
         foreach (string flag in topology.ExtraArgs.Select(a => a.Name).Concat(moved).Distinct())
@@ -107,12 +108,12 @@ internal static class VersionGate
     }
 
     /// <summary>
-    /// Suggests compatible combinations: the same Kubernetes version with kubeadm's default image, and the same image with the closest
-    /// Kubernetes version.
+    /// Suggests compatible pairs of Kubernetes version and etcd image: the same Kubernetes version with kubeadm's default image, and the
+    /// same image with the closest Kubernetes version.
     /// </summary>
     private static string NearestPairs(EtcdTopology topology)
     {
-        // The default image is unknown for a minor version that is newer than the table.
+        // The default etcd image is unknown for a Kubernetes minor version that is newer than all in KubernetesReleases.All.
         bool isKnown = KubernetesReleases.All.Any(r => r.Minor == KubernetesReleases.Of(topology).Minor);
         string tag = isKnown ? $"image tag {EtcdImage.TagOf(topology with { ImageTag = null })}"
             : "the image tag from kubeadm config images list";

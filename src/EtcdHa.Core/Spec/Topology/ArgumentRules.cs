@@ -41,7 +41,10 @@ internal static partial class ArgumentRules
     /// <summary>Checks whether a flag is reserved, so that an extra argument cannot set it to a different value.</summary>
     public static bool IsOwned(string flag) => Owned.ContainsKey(flag);
 
-    /// <summary>Checks the cluster-wide arguments and variables, then the effective settings of each member that has its own.</summary>
+    /// <summary>
+    /// Validates the cluster-wide extra arguments and environment variables. For each member with its own arguments or variables, also
+    /// validates the combined settings.
+    /// </summary>
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
         ILookup<bool, EtcdMember> members = topology.Members.ToLookup(m => m.ExtraArgs.Count + m.ExtraEnvs.Count > 0);
@@ -63,7 +66,9 @@ internal static partial class ArgumentRules
         warnings.AddRange(ArgumentValues.TimerMismatchWarnings(topology));
     }
 
-    /// <summary>Runs the checks on a member's own arguments and variables that do not need the topology.</summary>
+    /// <summary>
+    /// Validates a member's own extra arguments and environment variables, as far as that is possible without the topology.
+    /// </summary>
     public static void Check(EtcdMember member) => OfMember(member, () =>
     {
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = "" };
@@ -215,14 +220,15 @@ internal static partial class ArgumentRules
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]*\z", RegexOptions.CultureInvariant)]
     private static partial Regex FlagName();
 
-    // kubernetes/kubernetes pkg/apis/core/validation: validEnvDownwardAPIFieldPathExpressions, and labels and annotations by key.
+    // Matches the fieldRef paths that Kubernetes accepts (pkg/apis/core/validation): validEnvDownwardAPIFieldPathExpressions, and a label
+    // or annotation by key.
     [GeneratedRegex(
         @"\A(metadata\.(name|namespace|uid|(labels|annotations)\['[^'\r\n]+'\])|spec\.(nodeName|serviceAccountName)"
             + @"|status\.(hostIP|hostIPs|podIP|podIPs))\z",
         RegexOptions.CultureInvariant)]
     private static partial Regex FieldPath();
 
-    // Kubernetes' relaxed rule up to 1.33: IsEnvVarName.
+    // Matches the environment variable names that Kubernetes accepts up to 1.33 (IsEnvVarName).
     [GeneratedRegex(@"\A[-._A-Za-z][-._A-Za-z0-9]*\z", RegexOptions.CultureInvariant)]
     private static partial Regex VariableName();
 }

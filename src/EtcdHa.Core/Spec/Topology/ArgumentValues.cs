@@ -45,7 +45,8 @@ internal static class ArgumentValues
            where topology.Members.DistinctBy(m => m.ExtraValue(topology, timer)).Count() > 1
            select $"{timer} is not the same on all members. Different values can disrupt leader elections.";
 
-    // With a non-numeric value, etcd prints its usage text and exits. With a quota of a few bytes, etcd rejects every write.
+    // Detects a value that is not a number, which makes etcd exit, or that is too small. With a quota of a few bytes, etcd rejects every
+    // write.
     private static bool IsInvalidNumber(EtcdNameValue argument) => Numbers.TryGetValue(argument.Name, out long least)
         && (!long.TryParse(argument.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
             || (number > 0 && number < least));

@@ -7,7 +7,7 @@ internal static class BackupScheduleRules
 {
     public const int MaxKeepLast = 1000;
 
-    // A systemd calendar repeats evenly only for divisors of an hour or a day.
+    // The allowed backup intervals. A systemd calendar timer fires at even intervals only if the interval divides an hour or a day.
     public static readonly int[] IntervalMinutes = [15, 30, 60, 120, 180, 240, 360, 480, 720, 1440];
 
     public static bool IsValid(EtcdBackupScheduleSettings schedule)

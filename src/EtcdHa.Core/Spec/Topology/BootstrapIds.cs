@@ -11,14 +11,14 @@ internal sealed record RunningIds(EtcdMember Member, string? ClusterId, string? 
 /// </summary>
 internal static class BootstrapIds
 {
-    // The search tries 2^n subsets of n members, so n is limited. etcd recommends at most 7 members.
+    // Limits the search for the members that bootstrapped the cluster, which tries all 2^n subsets of n members. etcd recommends at most 7.
     private const int MaxBootstrapMembers = 12;
 
     /// <summary>
     /// Explains for each member why its cluster ID does not match the topology. The text is empty if the ID matches or cannot be checked.
     /// </summary>
     /// <param name="topology">The topology. Nothing is compared if its token has not been generated yet.</param>
-    /// <returns>One text per answer, in the same order.</returns>
+    /// <returns>One explanation per member, in the order of the input.</returns>
     public static IReadOnlyList<string> Explain(EtcdTopology topology, IReadOnlyList<RunningIds> answers)
     {
         string[] running = [.. answers.Select(a => a.ClusterId).OfType<string>().Distinct(StringComparer.Ordinal)];
@@ -53,7 +53,8 @@ internal static class BootstrapIds
     }
 
     /// <summary>
-    /// Returns the health check rows with the results of <see cref="Explain(EtcdTopology, IReadOnlyList{RunningIds})"/> as their warnings.
+    /// Returns the endpoint health results, with a warning on each member whose cluster ID does not match the topology. See
+    /// <see cref="Explain(EtcdTopology, IReadOnlyList{RunningIds})"/>.
     /// </summary>
     public static IEnumerable<EtcdEndpointHealth> Explain(EtcdTopology topology, IReadOnlyList<EtcdEndpointHealth> rows)
         => Explain(topology, [.. rows.Select(row => new RunningIds(row.Member!, row.ClusterId, row.MemberId))])

@@ -16,7 +16,10 @@ internal static class EtcdIds
     /// <summary>etcd's default of <c>--initial-cluster-token</c>.</summary>
     public const string DefaultToken = "etcd-cluster";
 
-    /// <summary>Checks whether the IDs can be computed. They cannot be computed until the topology's token has been generated.</summary>
+    /// <summary>
+    /// Checks whether the member and cluster IDs can be computed. That is not possible until the topology's initial-cluster-token has been
+    /// generated.
+    /// </summary>
     public static bool AreKnown(EtcdTopology topology) => topology is not { InitialClusterToken: null, IsTokenGenerated: true };
 
     /// <summary>

@@ -3,10 +3,10 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Compares a control plane's configured etcd endpoints with a topology's members. It has no side effects.</summary>
 internal static class ExternalEndpoints
 {
-    /// <param name="row">A template with the values that all result rows share.</param>
-    /// <param name="addresses">The addresses that each endpoint host stands for on the control plane host. For example, a DNS name or
-    /// 127.0.0.1 can stand for a member's address.</param>
-    /// <returns>One row per endpoint, followed by one row for each member that no endpoint refers to.</returns>
+    /// <param name="row">A template with the values that all returned objects share.</param>
+    /// <param name="addresses">For each host name in an endpoint URL, the IP addresses that the name refers to on the control plane host.
+    /// For example, a DNS name or 127.0.0.1 can refer to a member's address.</param>
+    /// <returns>One object per endpoint, followed by one object for each member that no endpoint refers to.</returns>
     public static IReadOnlyList<EtcdExternalEndpoint> Compare(
         EtcdExternalEndpoint row, IEnumerable<string> endpoints, ILookup<string, string> addresses)
     {

@@ -11,15 +11,18 @@ internal static partial class InitialClusterState
     public const string New = "new";
     public const string Existing = "existing";
 
-    /// <summary>Returns the text to write for a topology. The flag is <c>existing</c> once the cluster has been bootstrapped.</summary>
+    /// <summary>
+    /// Returns a manifest or kubeadm configuration with <c>initial-cluster-state</c> set to <c>existing</c> if the topology's cluster has
+    /// been bootstrapped.
+    /// </summary>
     public static string For(EtcdTopology topology, string text) => topology.ClusterId is null ? text : With(text, Existing);
 
-    /// <summary>Returns the text with the flag switched between <c>new</c> and <c>existing</c>.</summary>
+    /// <summary>Returns the text with <c>initial-cluster-state</c> switched between <c>new</c> and <c>existing</c>.</summary>
     public static string Opposite(string text) => IsNew(text) ? With(text, Existing) : With(text, New);
 
     public static bool IsNew(string text) => Value().Match(text).Value == New;
 
-    /// <summary>Checks whether two texts are equal apart from this flag's value.</summary>
+    /// <summary>Checks whether two texts are equal apart from the value of <c>initial-cluster-state</c>.</summary>
     public static bool AreEquivalent(string one, string? other) => other is not null && With(one, New) == With(other, New);
 
     private static string With(string text, string value) => Value().Replace(text, value);

@@ -136,7 +136,7 @@ internal static partial class KubeletFields
         }
     }
 
-    // Sorted by name: a hashtable has no order, and a second run must write the same bytes.
+    // Merges the fields in name order, so that the same settings always produce the same file. A PowerShell hashtable has no fixed order.
     private static void Merge(JsonObject given, JsonObject fields, string parent)
     {
         foreach ((string name, JsonNode? value) in given.OrderBy(f => f.Key, StringComparer.Ordinal))

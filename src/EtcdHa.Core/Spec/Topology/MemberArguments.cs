@@ -13,8 +13,8 @@ internal static class MemberArguments
 
     /// <summary>
     /// Returns the topology with one member's effective settings. The member's extra arguments and variables come last and replace topology
-    /// entries of the same name. Keeping both would not work: up to v1beta3 a name has only one value, and kubeadm 1.31 sorts duplicates by
-    /// value.
+    /// entries of the same name. Appending a duplicate would not override the topology's value: up to v1beta3 a name has only one value,
+    /// and kubeadm 1.31 sorts duplicates by value.
     /// </summary>
     public static EtcdTopology For(this EtcdTopology topology, EtcdMember member) => topology with
     {

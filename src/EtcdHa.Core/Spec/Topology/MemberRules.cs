@@ -37,7 +37,8 @@ internal static class MemberRules
     {
         RejectDuplicates(topology.Members, m => m.Name, EtcdError.MemberNameDuplicate);
 
-        // Two members on one host would use the same manifest, certificates and data directory, even with different ports.
+        // Reject two members on one host, even with different ports, because they would share the manifest, certificates and data
+        // directory.
         RejectDuplicates(topology.Members, m => m.Address, EtcdError.MemberAddressDuplicate);
         RejectDuplicates([.. topology.Members.Where(m => m.DnsName is not null)], m => m.DnsName!, EtcdError.MemberDnsNameDuplicate);
         RejectDuplicates(topology.Members, m => SshEndpoint(m, topology), EtcdError.MemberSshTargetDuplicate);
@@ -46,8 +47,8 @@ internal static class MemberRules
             CheckDistinctPorts(member, topology);
         }
 
-        // etcd and kubeadm accept mixed address families, but the kubeadm guide says that etcd does not support dual stack. Every host
-        // must reach all the others, so it needs an address in their family anyway. One family is therefore enough for all members.
+        // Reject a mix of IPv4 and IPv6 members. etcd and kubeadm accept a mix, but the kubeadm guide says that etcd does not support dual
+        // stack. A mix also has no benefit, because every host would need both address families to reach all members.
         EtcdMember first = topology.Members[0];
         EtcdMember? other = topology.Members.FirstOrDefault(m => IpLiteral.IsIPv6(m.Address) != IpLiteral.IsIPv6(first.Address));
         if (other is not null)
@@ -94,7 +95,7 @@ internal static class MemberRules
 
     private static void CheckDnsName(EtcdMember member)
     {
-        // Go's certificate check compares names literally. An IP address belongs in Address, which is where etcd listens.
+        // DnsName must be a valid lower-case DNS name, because Go compares certificate names literally. An IP address belongs in Address.
         if (member.DnsName is string name && (!DnsNames.IsSubdomain(name) || IpLiteral.TryParse(name, out _) || name == "localhost"))
         {
             throw new EtcdTopologyException(EtcdError.MemberDnsNameInvalid, member.Name, name);

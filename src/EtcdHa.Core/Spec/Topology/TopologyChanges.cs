@@ -5,7 +5,9 @@ namespace EtcdHa.Core.Spec.Topology;
 /// </summary>
 internal static class TopologyChanges
 {
-    /// <summary>Records the cluster's identity and one member.</summary>
+    /// <summary>
+    /// Returns the file's topology with the cluster ID, token, CA key host and one changed member taken from the desired topology.
+    /// </summary>
     /// <param name="file">The topology that the file holds.</param>
     /// <param name="desired">The topology after the command.</param>
     /// <param name="changed">The member that was added, replaced, moved, renamed or removed.</param>
@@ -19,7 +21,7 @@ internal static class TopologyChanges
             ClusterId = desired.ClusterId ?? file.ClusterId,
             CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
 
-            // A file without a token leaves the token to the staging folder.
+            // If the topology file has no initial-cluster-token, do not add one. The generated token is stored in the staging folder.
             InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
             Members = !desired.Members.Any(m => m.Name == changed.Name) ? [.. file.Members.Where(m => m.Name != changed.Name)]
                 : now is null ? [.. file.Members, changed]
@@ -27,7 +29,10 @@ internal static class TopologyChanges
         };
     }
 
-    /// <summary>Records the versions, and the extra arguments, whose names depend on the etcd version.</summary>
+    /// <summary>
+    /// Returns the file's topology with the desired Kubernetes version, kubeadm API version and etcd image tag. The extra arguments are
+    /// updated too, because their names depend on the etcd version.
+    /// </summary>
     /// <param name="file">The topology that the file holds.</param>
     /// <param name="desired">The topology after the command.</param>
     public static EtcdTopology WithVersionOf(this EtcdTopology file, EtcdTopology desired) => file with
@@ -43,9 +48,9 @@ internal static class TopologyChanges
         ],
     };
 
-    /// <summary>Records everything that a refresh reads from the hosts.</summary>
+    /// <summary>Returns the file's topology with all settings that <c>Import-EtcdCluster -Refresh</c> reads from the hosts.</summary>
     /// <param name="file">The topology that the file holds.</param>
-    /// <param name="refreshed">The topology after the refresh.</param>
+    /// <param name="refreshed">The topology that was read from the hosts.</param>
     public static EtcdTopology WithHostStateOf(this EtcdTopology file, EtcdTopology refreshed) => file.WithVersionOf(refreshed) with
     {
         ClusterId = refreshed.ClusterId,

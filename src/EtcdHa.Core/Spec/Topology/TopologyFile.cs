@@ -10,8 +10,8 @@ internal static class TopologyFile
     public const string Kind = "EtcdTopology";
 
     /// <summary>
-    /// The <c>initialClusterToken</c> value that omits the flag. If the field itself is absent, a token is generated later: the topology
-    /// has no token yet, and <see cref="EtcdTopology.IsTokenGenerated"/> is true.
+    /// The <c>initialClusterToken</c> value for a cluster that does not set <c>--initial-cluster-token</c>. In contrast, a file without the
+    /// field requests a generated token (<see cref="EtcdTopology.IsTokenGenerated"/>).
     /// </summary>
     public const string NoToken = "none";
 

@@ -18,8 +18,9 @@ internal sealed partial class YamlEditor
 
     /// <summary>Returns the edited text.</summary>
     /// <param name="text">The text to edit. Its root is a mapping.</param>
-    /// <param name="before">The current content as a tree. The text may spell values differently and may include default values.</param>
-    /// <param name="after">The desired content, with values spelled as in <paramref name="before"/>.</param>
+    /// <param name="before">The current content as a tree. Compared with this tree, the text may use another notation for a value and may
+    /// include default values.</param>
+    /// <param name="after">The desired content, in the same notation as <paramref name="before"/>.</param>
     /// <exception cref="YamlTreeException">The text is not YAML, or its layout cannot be edited.</exception>
     public static string Apply(string text, YamlTree before, YamlTree after)
     {
@@ -181,7 +182,7 @@ internal sealed partial class YamlEditor
         _edits.Add((position, position, previous < 0 ? text + separator : separator + text));
     }
 
-    // Keep comment lines between the children, because a comment may apply to more than the next child.
+    // Removes mapping entries or list items, but not the comment lines above them, because a comment may also apply to later entries.
     private void Remove(YamlTree parent, Child[] children)
     {
         foreach (int i in Enumerable.Range(0, children.Length).Where(i => children[i].IsRemoved))
@@ -210,7 +211,7 @@ internal sealed partial class YamlEditor
             return (line - (_text[..line].EndsWith("\r\n", StringComparison.Ordinal) ? 2 : 1), end);
         }
 
-        // The first key of a list item shares its line with the dash. The next key moves up.
+        // The first key of a list item shares its line with the dash. When that key is removed, move the next key up to the dash.
         bool canMoveUp = i + 1 < children.Length && !children[i + 1].IsRemoved
             && string.IsNullOrWhiteSpace(_text[end..children[i + 1].Start]);
         return (children[i].Start, canMoveUp ? children[i + 1].Start : end);
@@ -223,7 +224,7 @@ internal sealed partial class YamlEditor
         return dash.Success ? dash.Index + dash.Length - 1 : throw Uneditable(list);
     }
 
-    // The range of a block scalar includes the line breaks after it.
+    // Returns the end of a node without trailing whitespace, because the parser includes trailing line breaks in a block scalar.
     private int EndOf(YamlTree node) => _text.AsSpan(0, node.End).TrimEnd().Length;
 
     private int StartOfLine(int position) => _text.AsSpan(0, position).LastIndexOf('\n') + 1;

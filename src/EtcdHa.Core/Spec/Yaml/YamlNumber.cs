@@ -26,7 +26,7 @@ internal static partial class YamlNumber
         return (Float().IsMatch(plain) && IsFinite(plain)) || IsPrefixedInteger(plain);
     }
 
-    // A signed integer has 63 bits. For binary numbers, go-yaml also accepts a sign after the 0b prefix.
+    // Checks for a 0x, 0o or 0b integer that fits in 64 bits, or in 63 bits if it has a sign. go-yaml also accepts a sign after 0b.
     private static bool IsPrefixedInteger(string plain)
     {
         Match match = PrefixedInteger().Match(plain);

@@ -139,8 +139,8 @@ internal abstract record YamlTree(int Line, int Column)
             bool isMerge = anchors is not null && key is { Value: "<<", IsPlain: true };
             foreach ((YamlScalar Key, YamlTree Value) entry in isMerge ? Merged(value) : [(key, value)])
             {
-                // As in kubeadm's go-yaml, the later field wins if one of the two is merged.
-                // Other duplicates are kept, because they are errors in the file.
+                // As in kubeadm's go-yaml, a later key replaces an earlier key of the same name if either comes from a merge key (<<).
+                // Other duplicate keys stay in the list, so that they can be reported as errors.
                 string name = entry.Key.Value;
                 if (merged.Remove(name) || isMerge)
                 {

@@ -16,8 +16,8 @@ internal static class HostProcesses
         """;
 
     /// <summary>
-    /// Defines <c>marked</c>, which prints the PIDs of processes that have a marker in their arguments and belong to root or the login
-    /// user.
+    /// Defines the shell function <c>marked</c>, which prints the PIDs of processes that have one of the given words in their arguments and
+    /// belong to root or the login user.
     /// </summary>
     /// <param name="markers">Words of letters, digits and hyphens. The pattern brackets the first character so that grep does not match its
     /// own command line.</param>

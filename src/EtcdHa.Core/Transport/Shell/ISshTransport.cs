@@ -17,9 +17,10 @@ internal interface ISshTransport : IAsyncDisposable
     Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Runs a command that receives its input in several turns. The transport ends the dialogue if another command needs the SSH session.
+    /// Runs a command that stays open for several exchanges of request and response. The transport closes the command's input if another
+    /// command needs the SSH session.
     /// </summary>
-    /// <returns>The exit status and the output of the last turn.</returns>
+    /// <returns>The exit status, and the output that followed the last request.</returns>
     Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
         => throw new NotSupportedException();
 

@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// The retry policy for steps that fail because the SSH connection dropped. Use it only for idempotent steps: inspections, and file copies
-/// that stage all files before renaming any. Errors that a retry cannot fix or could make worse are never retried: a rejected host key,
-/// login or password, a sudo failure, a timeout, and scripts whose result is unknown.
+/// The retry policy for operations that fail because the SSH connection dropped. Use it only for idempotent operations: inspections, and
+/// file copies that stage all files before renaming any. Errors that a retry cannot fix or could make worse are never retried: a rejected
+/// host key, login or password, a sudo failure, a timeout, and scripts whose result is unknown.
 /// </summary>
 /// <param name="Delays">The delay before each retry; empty for a single attempt.</param>
 internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
@@ -13,8 +13,8 @@ internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
 
     public static ReconnectPolicy Never { get; } = new([]);
 
-    /// <summary>Runs a step, and retries the step each time the connection drops.</summary>
-    /// <param name="attempt">The step. It receives the attempt number, starting at 1, and must reconnect from attempt 2 on.</param>
+    /// <summary>Runs an operation, and retries the operation each time the SSH connection drops.</summary>
+    /// <param name="attempt">The operation. It receives the attempt number, starting at 1, and must reconnect from attempt 2 on.</param>
     /// <param name="dropped">Called before each delay with the error, the number of the next attempt, and the delay.</param>
     /// <exception cref="EtcdSshException">The error of the last attempt, if the connection dropped in every attempt.</exception>
     public async Task<T> RunAsync<T>(

@@ -5,8 +5,8 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <param name="Output">The script's raw standard output.</param>
 internal sealed record RemoteOutput(string Host, string Step, int ExitCode, ReadOnlyMemory<byte> Output, ReadOnlyMemory<byte> ErrorOutput)
 {
-    // The exit status of a script that installs files, if a temporary directory and the directory that the script prints are on different
-    // file systems.
+    // The exit code of a script that cannot rename a file into place, because its temporary directory and the destination directory are on
+    // different file systems. The script prints the destination directory.
     private const int OtherFileSystem = 75;
 
     /// <summary>Standard output as text, decoded by <see cref="RemoteText.Decode"/>.</summary>

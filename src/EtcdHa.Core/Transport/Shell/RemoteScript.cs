@@ -17,8 +17,8 @@ internal sealed record RemoteScript(string Step, string Text)
     public IReadOnlyList<ReadOnlyMemory<byte>> Inputs { get; init; } = [];
 
     /// <summary>
-    /// Whether a program in the script reads descriptor 3 directly. Such a program may read past its own input, so no other script reuses
-    /// the shell.
+    /// Whether a program in the script reads <see cref="Inputs"/> directly from file descriptor 3. Such a program could consume the next
+    /// script's data, so the remote shell is not reused for another script.
     /// </summary>
     public bool ReadsInputItself { get; init; }
 
@@ -26,12 +26,15 @@ internal sealed record RemoteScript(string Step, string Text)
     public TimeSpan Timeout { get; init; } = DefaultTimeout;
 
     /// <summary>
-    /// A separate cleanup script that runs if the caller cancels this script; empty for none. The cleanup is sent together with the stop
-    /// signals, because there is time for only one round trip, so it may run while the stopped script is still cleaning up. The cleanup
-    /// does not run after a timeout.
+    /// A separate cleanup script that runs if the caller cancels this script, but not after a timeout; empty for none. Cancellation leaves
+    /// time for only one round trip, so the cleanup script is sent together with the stop signals. It may therefore run before the
+    /// cancelled script has exited.
     /// </summary>
     public string OnCancelled { get; init; } = "";
 
-    /// <summary>Returns only the step, because the script text and the inputs may contain secrets that must not be logged.</summary>
+    /// <summary>
+    /// Returns only the script's purpose (<see cref="Step"/>), because the script text and the inputs may contain secrets that must not be
+    /// logged.
+    /// </summary>
     public override string ToString() => Step;
 }

@@ -6,8 +6,8 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <summary>Runs scripts on a host as the login user or as root, regardless of the login shell and of any text that it prints.</summary>
 /// <param name="transport">The open connection. This class does not dispose of it.</param>
 /// <param name="sudo">How scripts become root; null to use <c>sudo -n</c> unless the login user is root.</param>
-/// <param name="markerSource">Creates the marker of a script run: letters and digits that cannot occur in output by chance. Null uses 128
-/// random bits.</param>
+/// <param name="markerSource">Creates a marker: a unique word of letters and digits that identifies one script's process and delimits its
+/// output. Null uses 128 random bits.</param>
 internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSudo? sudo = null, Func<string>? markerSource = null)
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(700);
@@ -22,7 +22,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     public string Host => host;
 
     /// <summary>
-    /// The markers of scripts that may still be running on the host, because the connection was lost before they finished.
+    /// The markers (unique words in the process arguments) of scripts that may still be running on the host, because the connection was
+    /// lost before they finished.
     /// </summary>
     internal IReadOnlyCollection<string> OrphanedMarkers => _lost;
 
@@ -45,8 +46,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(script.Timeout);
 
-        // Send the stop script immediately, while the transport is still abandoning the command, so that both finish within the 2 seconds
-        // allowed for Ctrl+C.
+        // On cancellation or timeout, signal the remote script at once, without waiting for the SSH channel to close. Both actions must
+        // finish within the 2 seconds allowed for Ctrl+C.
         Lazy<Task> stop = new(
             () => StopAsync(markers, script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
         using CancellationTokenRegistration reported = timeout.Token.Register(() => _ = stop.Value);
@@ -101,11 +102,11 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     // the password.
     private bool SharesShells => transport.SupportsDialogue && !_sudo.SendsPassword && _lateShells < 2;
 
-    // Do not send an unverified sudo password a second time.
+    // Stopping a root script sends the sudo password again, so allow that only if sudo needs no password or has accepted the password.
     private bool CanStopAsRoot => !_sudo.SendsPassword || _sudo.IsVerified;
 
     // Signals the scripts on the host to stop, if the connection still works. The wait is limited to fit the 2 seconds allowed for Ctrl+C.
-    // The request is not cancelled after that, so a host that checks the sudo password slowly still stops the scripts.
+    // The stop request continues in the background, so the scripts still stop on a host that checks the sudo password slowly.
     private async Task StopAsync(string[] markers, bool asRoot, string then)
     {
         string stop = RemoteShellProtocol.StopScript(markers);
@@ -135,7 +136,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
         finally
         {
-            // Inputs may be private keys.
+            // Clear the buffer, because the script's inputs may be private keys.
             Array.Clear(lines);
             Array.Clear(password ?? []);
         }

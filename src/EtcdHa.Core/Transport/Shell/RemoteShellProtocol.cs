@@ -22,11 +22,13 @@ internal static class RemoteShellProtocol
     public const int NotRoot = 123;
 
     /// <summary>
-    /// The text after the marker in sudo's password prompt. The prompt is a complete line, so a second prompt is detected immediately.
+    /// The end of the password prompt that sudo is told to print. The prompt is a complete line, so a repeated prompt is detected
+    /// immediately.
     /// </summary>
     public const string Prompt = " asks";
 
-    // `read` consumes a pipe one byte at a time, so the data after the line remains for the next reader.
+    // Reads and runs the wrapper script from the first input line. `read` consumes a pipe one byte at a time, so the later lines stay
+    // unread.
     private const string ReadFrame = """'read -r frame && eval "$(printf %s "$frame" | base64 -d)"'""";
 
     // The first command that root runs under sudo. Scripts read and write private keys, and sudo may log its input and output (sudoers(5),
@@ -38,9 +40,9 @@ internal static class RemoteShellProtocol
 
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
 
-    // The loop of a reusable root shell. Each script runs in its own process, tagged with its marker. Inputs that a script leaves unread
-    // are skipped, never executed. The loop exits after an incomplete frame. It also accepts no script after five seconds on the host's
-    // clock, regardless of what happens to the workstation.
+    // The loop of a reusable root shell. Each script runs in its own process, with the script's unique marker as an argument. Inputs that a
+    // script leaves unread are skipped, never executed. The loop exits if a script arrives incomplete. The loop also accepts no script
+    // after five seconds on the host's clock, regardless of what happens to the workstation.
     private const string Turns = PosixShell.Uptime + $$"""
         began=
         while read -r turn; do
@@ -99,10 +101,10 @@ internal static class RemoteShellProtocol
 
         """.ReplaceLineEndings("\n");
 
-    /// <param name="marker">A word of letters and digits, random for each run.</param>
+    /// <param name="marker">A random word of letters and digits that identifies this execution of the script.</param>
     /// <param name="passwordLine">The sudo password with a trailing newline; null if no password is needed.</param>
-    /// <returns>One line each for the frame, the script and every input. With a password, <see cref="SudoFrame"/> and the password come
-    /// first.</returns>
+    /// <returns>One line each for the wrapper script (<see cref="Frame"/>), the script and every input. With a password,
+    /// <see cref="SudoFrame"/> and the password come first.</returns>
     public static byte[] Encode(RemoteScript script, string marker, byte[]? passwordLine = null)
     {
         ReadOnlyMemory<byte>[] sudo = passwordLine is null ? [] : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine];
@@ -140,7 +142,10 @@ internal static class RemoteShellProtocol
         return lines;
     }
 
-    /// <summary>Whether the frame printed its start marker, which shows that sudo and the shell allowed the script to run.</summary>
+    /// <summary>
+    /// Whether the output contains the line that is printed before the script starts. That line shows that sudo and the shell allowed the
+    /// script to run.
+    /// </summary>
     public static bool HasStarted(ReadOnlySpan<byte> stream, string marker) => stream.IndexOf(Begin(marker)) >= 0;
 
     /// <summary>Extracts the script's own output from a stream.</summary>
@@ -172,10 +177,11 @@ internal static class RemoteShellProtocol
 
     private static byte[] Begin(string marker) => Encoding.ASCII.GetBytes($"{marker} begin\n");
 
-    // Standard input moves to descriptor 3, so that no program in the script consumes the lines that follow.
-    // The script runs in a subshell, so `exit`, a syntax error and `set -e` end the script but not the frame.
-    // Reading a long script with `read` takes longer than running it. So dd fetches the available part of the line in one system call, and
-    // `read` fetches the rest. Shorter scripts skip dd, because dd from old uutils reads too much if the block size is below 8 KiB.
+    // Returns the wrapper that runs a script on the host.
+    // Standard input moves to descriptor 3, so that no program in the script consumes the input lines that follow.
+    // The script runs in a subshell, so `exit`, a syntax error and `set -e` end the script but not the wrapper.
+    // `read` is slow for a long script, so dd fetches the available part of the line in one system call, and `read` fetches the rest.
+    // Short scripts skip dd, because dd from old uutils reads too much if the block size is below 8 KiB.
     private static string Frame(string marker, int length) => $$"""
         umask 077
         LC_ALL=C; export LC_ALL
@@ -200,11 +206,11 @@ internal static class RemoteShellProtocol
         exit 0
         """.ReplaceLineEndings("\n");
 
-    // sudo reads the password from a separate pipe, while the script reads from the connection's input. So the password stays unread if
-    // sudo does not prompt, and a second prompt finds no input. The pipe is opened read-write and never reaches EOF, because modules that
-    // lock accounts (pam_faillock) would count EOF as a second failed attempt. Instead, a second prompt kills sudo, which the login user
-    // may do while sudo is prompting. sudo's messages are forwarded only if the script never started, so that they do not mix with its
-    // output.
+    // Returns the wrapper that calls sudo with a password.
+    // sudo reads the password from a separate pipe, so the password never reaches the script, even if sudo does not prompt.
+    // The pipe never reaches EOF, because pam_faillock would count EOF at a second prompt as another failed attempt.
+    // Instead, the wrapper kills sudo at a second prompt. The login user may kill sudo while sudo is prompting.
+    // sudo's messages are forwarded only if the script never started, so that they do not mix with the script's output.
     private static string SudoFrame(string marker) => $$"""
         umask 077
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin; export PATH

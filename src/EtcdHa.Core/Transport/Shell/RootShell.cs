@@ -7,13 +7,14 @@ namespace EtcdHa.Core.Transport.Shell;
 /// A root shell that runs several scripts in sequence, because starting a channel, a login shell and sudo takes longer than most scripts
 /// do. The shell ends one second after its last script, or when a script is stopped. The shell accepts scripts for at most five seconds.
 /// </summary>
-/// <param name="marker">The marker of the first script, which also identifies the shell's process.</param>
+/// <param name="marker">The unique word that identifies the first script. The same word identifies the shell's process on the host.</param>
 [SuppressMessage("Design", "CA1001", Justification = "Its token source has no timer and no wait handle.")]
 internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string marker)
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
-    // Shorter than the host's five-second limit, which is counted in whole seconds, so that the host never rejects a script that was sent.
+    // How long the shell is reused. The host accepts scripts for five seconds, counted in whole seconds, so stop at four to avoid a
+    // rejection.
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
@@ -43,7 +44,7 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
         }
         finally
         {
-            // Inputs may be private keys.
+            // Clear the buffer, because the script's inputs may be private keys.
             Array.Clear(lines);
         }
     }

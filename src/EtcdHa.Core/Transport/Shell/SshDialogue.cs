@@ -12,10 +12,10 @@ internal sealed class SshDialogue
     private Turn _turn = new([]);
     private bool _isEnded;
 
-    /// <summary>Creates a dialogue with a single turn. The command's input is closed after that turn.</summary>
+    /// <summary>Creates a dialogue that sends the given input once, and then closes the command's input.</summary>
     public static SshDialogue Of(ReadOnlyMemory<byte> input) => new() { _question = input, _isEnded = true };
 
-    /// <summary>Starts a turn by sending input to the command. Discards the output of earlier turns.</summary>
+    /// <summary>Sends the next request to the command's input. Discards the output of earlier requests.</summary>
     /// <param name="lastWord">The terminator. The response is complete when both output streams have printed it.</param>
     /// <returns>A task that completes when the response is complete, and never if the command exits first. Null if the input is already
     /// closed, in which case nothing was sent.</returns>
@@ -59,7 +59,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <returns>The number of bytes received on that stream in this turn.</returns>
+    /// <returns>The number of bytes received on the output or error stream since the last request.</returns>
     public int Receive(ReadOnlySpan<byte> bytes, bool isError)
     {
         lock (_lock)
@@ -68,7 +68,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>Returns the output of the current turn, with the given exit status or signal.</summary>
+    /// <summary>Returns the output received since the last request, with the given exit status or signal.</summary>
     public SshExecResult Result(int? exitStatus, string? exitSignal)
     {
         lock (_lock)

@@ -19,8 +19,8 @@ namespace EtcdHa.Commands;
 /// <para>Each host that was changed takes its first backup immediately, so that you see problems right away.</para>
 /// <para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and
 /// Compare-EtcdCluster and Get-EtcdCluster check it. Without parameters, the command applies the recorded schedule.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the
+/// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
@@ -67,7 +67,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
         };
         if (schedule != context.Topology.BackupSchedule && members.Count < context.Topology.Members.Count)
         {
-            // One schedule applies to all hosts.
+            // All hosts share one schedule, so the schedule cannot be changed for only some members.
             throw new EtcdTopologyException(
                 EtcdError.AllMembersRequired, string.Join(", ", members), context.Topology, MyInvocation.MyCommand.Name)
             {

@@ -8,8 +8,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The timer and its script are removed from all hosts, and the schedule is removed from the topology. The backups stay on the
 /// hosts, in /var/lib/etcdha/backups.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the
+/// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>

@@ -18,8 +18,8 @@ namespace EtcdHa.Commands;
 /// contains every secret of the cluster. At the end, the cmdlet verifies that all members have the same data.</para>
 /// <para>Progress is recorded in the staging folder. To resume an interrupted or failed rotation, run the same command on any workstation
 /// that has the folder. Until the last phase has finished, -Undo rolls back to the old CA.</para>
-/// <para>If the key of the old CA is on a host and not in the staging folder, it stays on the host as ca.key.etcdha-old until the rotation
-/// ends. From the second phase on, -Undo needs that key. Copy it into the staging folder as pki/etcd/old-ca.key.</para>
+/// <para>If the old CA's key is only on a host and not in the staging folder, the key stays on that host as ca.key.etcdha-old until the
+/// rotation ends. Once Reissue has started, -Undo needs that key: copy it into the staging folder as pki/etcd/old-ca.key.</para>
 /// <para>If the CA has already expired, the members reject all clients and soon reject each other. The cmdlet then makes all changes in one
 /// step. It restarts all members together, and then the API servers.</para>
 /// <para>The API servers on the topology's control plane hosts get new files in each phase. An API server reads the CA only at startup, so
@@ -30,11 +30,11 @@ namespace EtcdHa.Commands;
 /// the third phase (Update-EtcdExternalConfig -Restart).</para>
 /// <para>Other clients must trust the new CA before the second phase, and must have a certificate from it before the third phase. Use
 /// -Phase TrustBoth to get the new CA first.</para>
-/// <para>The cmdlet reports connected clients by address, and an API server on a member's host by that host. It refuses to run the second
-/// or third phase until each client is named with -KnownClient or listed in the topology. After the third phase has started, the same
-/// applies to -Undo. If the topology lists no control plane hosts, a warning says so.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdCaRotationResult for each phase and member. A failed run is a terminating
-/// error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet lists the clients that are connected to etcd by their address. An API server that runs on a member's host is listed by
+/// that host. Reissue and RemoveOldCa are refused until every client is named with -KnownClient or listed in the topology. Once RemoveOldCa
+/// has started, -Undo is refused in the same way. If the topology lists no control plane hosts, a warning says so.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdCaRotationResult for each phase and member. If
+/// the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_RotateCa.</para>
 /// </remarks>
 /// <example>
@@ -62,7 +62,8 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     private const string Back = "Back";
 
     /// <summary>
-    /// The phase to run: either the phase that was started last, or the next phase. By default, all remaining phases run.
+    /// The phase of the CA rotation to run: TrustBoth, Reissue or RemoveOldCa. It must be the phase that was started last, or the next one.
+    /// By default, all remaining phases run.
     /// </summary>
     [Parameter(ParameterSetName = Forward)]
     public EtcdCaRotationPhase Phase { get; set; }
@@ -75,8 +76,10 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     [Parameter(ParameterSetName = Forward)]
     public SwitchParameter SkipSnapshot { get; set; }
 
-    /// <summary>Starts a new rotation although the hosts record an unfinished one. Use this, with an empty staging folder, only if the
-    /// staging folder of that rotation is lost: afterwards, it can be neither finished nor undone.</summary>
+    /// <summary>
+    /// Starts a new CA rotation although the hosts record an unfinished one. Use this switch, with an empty staging folder, only if the
+    /// staging folder of the unfinished rotation is lost. That rotation can then be neither finished nor undone.
+    /// </summary>
     [Parameter(ParameterSetName = Forward)]
     public SwitchParameter AbandonUnfinished { get; set; }
 
@@ -85,7 +88,8 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     public SwitchParameter Undo { get; set; }
 
     /// <summary>
-    /// The IP addresses of other clients that you update yourself. They must trust the target CA and have a certificate from it.
+    /// The IP addresses of etcd clients whose certificates you update yourself. Each must trust the new CA (with -Undo, the old CA) and
+    /// have a certificate from it.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     public IPAddress[] KnownClient { get; set; } = [];

@@ -53,7 +53,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
             string staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
             string certificate = FilePaths.New(this, CertificatePath);
 
-            // An earlier step sends one result per member, but a staging folder has only one CA.
+            // The previous cmdlet in the pipeline may send one object per member. Import the CA only once per staging folder.
             if (_seen.Add(staging) && ShouldProcess(staging, $"Import the certificate authority {certificate}"))
             {
                 EtcdCertificateAuthority ca = new StagingFolder(staging).Ca.Import(

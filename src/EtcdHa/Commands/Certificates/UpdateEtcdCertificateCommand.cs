@@ -20,12 +20,13 @@ namespace EtcdHa.Commands;
 /// members.</para>
 /// <para>With an external CA (New-EtcdCertificateRequest), the first run creates new keys and requests and does not change the hosts. Have
 /// the requests signed, import the certificates with Import-EtcdCertificate, and run the command again to copy them to the hosts.</para>
-/// <para>After the members, the topology's control plane hosts get the API servers' client certificate, and every member is queried from
-/// each of them with it. A control plane host that cannot be reached is an error and does not stop the renewal on the other hosts. If the
-/// topology lists no control plane hosts, a warning says that their certificate was not checked.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdCertificateRenewal or EtcdCertificateRequest for each
-/// certificate, and an EtcdEndpointHealth for each query from a control plane host.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>After the members are renewed, the cmdlet copies the API servers' client certificate to the topology's control plane hosts. It
+/// then tests that certificate by querying every member from each of those hosts. An unreachable control plane host causes an error, but
+/// the other hosts are still renewed. If the topology lists no control plane hosts, a warning says that their certificate was not
+/// checked.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdCertificateRenewal or EtcdCertificateRequest for
+/// each certificate, and an EtcdEndpointHealth for each query from a control plane host. If the operation fails, the cmdlet reports a
+/// terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_RenewExpiredCertificates.</para>
 /// </remarks>
 /// <example>

@@ -88,7 +88,7 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
     // Each cluster uses one client certificate: that of the first selected member.
     private protected override bool IsPerTopology => true;
 
-    // Only the members' hosts show whether the staging folder still has the cluster's CA.
+    // Check the members' hosts first, because only they can show whether the CA in the staging folder is still the cluster's CA.
     private protected override Task ConnectAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => cluster.Topology.ClusterId is null
             ? Task.CompletedTask

@@ -13,8 +13,8 @@ namespace EtcdHa.Commands;
 /// <para>The document contains the client URL of every member. It also contains the paths, on the control plane host, of the etcd CA
 /// certificate and the API server's client certificate and key. Add controlPlaneEndpoint and your other control plane settings to
 /// it.</para>
-/// <para>kubeadm refuses an external etcd below a minimum version, which depends on kubeadm's patch release. If the topology's etcd is too
-/// old for the control plane, a warning shows the Update-EtcdCluster command that upgrades it.</para>
+/// <para>kubeadm refuses an external etcd that is older than a minimum version. That minimum depends on kubeadm's patch release. If the
+/// topology's etcd is too old for the control plane, a warning shows the Update-EtcdCluster command that upgrades etcd.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -83,7 +83,7 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        // An earlier step sends one result per member. Write each cluster only once.
+        // The previous cmdlet in the pipeline may send one object per member. Write the configuration only once per cluster.
         if (_seen.Exists(t => StagedTopology.AreEqual(t, Topology)))
         {
             return;

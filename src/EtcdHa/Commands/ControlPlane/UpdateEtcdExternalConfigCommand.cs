@@ -15,16 +15,16 @@ namespace EtcdHa.Commands;
 /// /etc/kubernetes.</para>
 /// <para>The kubelet restarts the API server, which must answer /readyz before the next host is updated. If it does not, the old manifest
 /// is restored and the remaining hosts are not changed.</para>
-/// <para>The last ready API server is not restarted while the others are down. If there is only one API server, its restart is an outage of
-/// the Kubernetes API, and the confirmation says so. -Restart restarts an API server whose endpoints do not change by setting the
-/// annotation kubectl.kubernetes.io/restartedAt in its manifest.</para>
+/// <para>The cmdlet does not restart the last ready API server while the others are down. If there is only one API server, its restart is
+/// an outage of the Kubernetes API, and the confirmation prompt says so. With -Restart, an API server is restarted even if its endpoints do
+/// not change; the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in its manifest.</para>
 /// <para>Finally, the cmdlet updates the kubeadm-config ConfigMap with kubectl on one of the hosts. If that is not possible, a warning
 /// shows what to change in the ConfigMap.</para>
 /// <para>An API server that uses none of the members is refused without -AllowOtherCluster, because it belongs to another etcd cluster and
 /// therefore to another Kubernetes cluster.</para>
 /// <para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdExternalConfigUpdate for each host and for the ConfigMap.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdExternalConfigUpdate for each host and for the
+/// ConfigMap. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_AddRemoveMember.</para>
 /// </remarks>
 /// <example>
@@ -60,7 +60,7 @@ public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter AllowOtherCluster { get; set; }
 
-    /// <summary>Also restarts API servers that use the members already, for example after a restore.</summary>
+    /// <summary>Also restarts API servers whose etcd endpoints are already correct, for example after a restore.</summary>
     [Parameter]
     public SwitchParameter Restart { get; set; }
 

@@ -16,7 +16,7 @@ public abstract class ClusterCommand : SshCommand
 
     private protected abstract string Activity { get; }
 
-    // These cmdlets confirm the plan for the whole cluster once it is known, instead of an Effect for each member.
+    // These cmdlets ask for one confirmation of the whole cluster's plan, so they have no confirmation text for each member.
     private protected sealed override string? Effect => null;
 
     private protected override StagingUse Staging => StagingUse.Needed;

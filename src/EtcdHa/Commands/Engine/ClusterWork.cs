@@ -41,8 +41,10 @@ internal sealed class ClusterWork(
 
     public ClusterHosts Hosts { get; } = new(connector, member => targets.Resolve(member, topology));
 
-    /// <summary>The client for etcd's API. It connects directly unless the topology sets throughSsh, and through SSH if that
-    /// fails.</summary>
+    /// <summary>
+    /// The client for etcd's API. It tries a direct connection first and falls back to SSH. If the topology sets throughSsh, it starts with
+    /// SSH.
+    /// </summary>
     public EtcdClusterClient Etcd => _etcd ??= NewClient();
 
     /// <summary>The context of an operation that only reads.</summary>
@@ -53,8 +55,12 @@ internal sealed class ClusterWork(
         Ssh = new(connector, targets),
     };
 
-    /// <summary>Passes the cluster guard. Afterwards <see cref="Topology"/> has the ID of a cluster that has been bootstrapped.</summary>
-    /// <param name="run">The run that completes the bookkeeping of earlier runs; null if nothing may be written, as with -WhatIf.</param>
+    /// <summary>
+    /// Runs the safety checks of <see cref="ClusterGuard"/>. Afterwards, <see cref="Topology"/> contains the cluster ID if the cluster has
+    /// been bootstrapped.
+    /// </summary>
+    /// <param name="run">The identity of this cmdlet execution, used to record the cluster ID and remove leftover restore files; null if
+    /// nothing may be written, as with -WhatIf.</param>
     /// <exception cref="EtcdHaException">Those of <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
@@ -83,7 +89,7 @@ internal sealed class ClusterWork(
         },
     };
 
-    /// <summary>Waits for the work. After an error or Ctrl+C, marks the run as failed in the hosts' journals.</summary>
+    /// <summary>Waits for the task. After an error or Ctrl+C, records in the hosts' journals that the command failed.</summary>
     public async Task FinishAsync(Task work)
     {
         try
@@ -97,7 +103,9 @@ internal sealed class ClusterWork(
         }
     }
 
-    /// <summary>Returns the run that the connections need in order to change their hosts.</summary>
+    /// <summary>
+    /// Combines the identity of this cmdlet execution with its log. An SSH session needs this object before it may change its host.
+    /// </summary>
     public HostRun RunOf(RunIdentity identity) => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning));
 
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
@@ -106,13 +114,13 @@ internal sealed class ClusterWork(
     public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
     /// <summary>The context of an operation that changes hosts. The operation decides when the changes begin.</summary>
-    /// <param name="identity">The run, already bound to its cluster.</param>
-    /// <param name="settings">The operation's limits, apart from the throttle limit.</param>
+    /// <param name="identity">The identity of this cmdlet execution, with its cluster already set.</param>
+    /// <param name="settings">The operation's timeouts and options. Its throttle limit is replaced by the cmdlet's.</param>
     public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings)
         => Context with { Run = RunOf(identity), Settings = settings with { ThrottleLimit = throttleLimit } };
 
     /// <summary>Runs a procedure and writes its <see cref="EtcdOperation"/>, unless it was refused or not confirmed.</summary>
-    /// <exception cref="ProcedureFailedException">The run did not complete.</exception>
+    /// <exception cref="ProcedureFailedException">The procedure did not complete.</exception>
     public async Task RunAsync(ClusterContext context, Func<ClusterContext, Procedure> create, CancellationToken cancellationToken)
     {
         try

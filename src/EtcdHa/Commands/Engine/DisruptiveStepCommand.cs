@@ -3,13 +3,15 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A step that may disrupt a running etcd.</summary>
+/// <summary>The base class of installation cmdlets (<see cref="StepCommand"/>) that may stop or restart a running etcd.</summary>
 public abstract class DisruptiveStepCommand : StepCommand
 {
     private bool _confirmsPlan;
 
-    /// <summary>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a
-    /// change is refused.</summary>
+    /// <summary>
+    /// Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear.
+    /// Without this switch, such a change is refused.
+    /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
@@ -22,7 +24,8 @@ public abstract class DisruptiveStepCommand : StepCommand
 
     private protected sealed override bool ConfirmsPlan => _confirmsPlan;
 
-    // Only a restart has a high impact. With the default preference, a first build and a run without changes therefore do not prompt.
+    // With the default $ConfirmPreference (High), prompt only before a running etcd is disrupted. Installing a new cluster, or changing
+    // nothing, then needs no confirmation.
     private protected sealed override void Begin() => _confirmsPlan = IsDryRun
         || MyInvocation.BoundParameters.ContainsKey("Confirm")
         || !LanguagePrimitives.TryConvertTo(GetVariableValue("ConfirmPreference"), out ConfirmImpact preference)

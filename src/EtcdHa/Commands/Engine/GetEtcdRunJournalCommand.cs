@@ -7,8 +7,8 @@ namespace EtcdHa.Commands;
 /// <summary>Gets the history of operations on the hosts, including running and interrupted operations and their locks.</summary>
 /// <remarks>
 /// <para>Every command that changes a host locks the host and records its steps in a journal in /var/lib/etcdha, which only root can read.
-/// From any workstation, you can see who started a run, when, its current step, and its outcome. The newest 20 runs are kept. This cmdlet
-/// changes nothing.</para>
+/// One execution of a command is called a run. From any workstation, you can see who started a run, when, its current step, and its
+/// outcome. The newest 20 runs are kept. This cmdlet changes nothing.</para>
 /// <para>The commands that return an EtcdOperation also record their phases in the staging folder's journal (journal.jsonl). Member and
 /// HostName are empty in those rows.</para>
 /// <para>A run with the state Running holds the lock. ExpiresAt is the time when the lock expires unless the run renews it.</para>
@@ -32,7 +32,7 @@ public sealed class GetEtcdRunJournalCommand : HostCommand
     private readonly HashSet<string> _folders = [];
     private readonly List<EtcdRunJournal> _workstation = [];
 
-    /// <summary>The number of runs to return from each journal, newest first.</summary>
+    /// <summary>The number of runs (executions of a command) to return from each journal, newest first.</summary>
     [Parameter, ValidateRange(1, int.MaxValue), PSDefaultValue(Help = "all")]
     public int Newest { get; set; } = int.MaxValue;
 

@@ -73,7 +73,8 @@ public abstract class HostCommand : SshCommand
             pipeline.WriteObject(verdict);
         }
 
-        // The guard runs once for each cluster, before the first connection to one of its hosts. Returns null if the guard refuses.
+        // Runs the safety checks of ClusterGuard once per cluster, before the first connection to one of its hosts. Returns null if the
+        // checks refuse the command.
         async Task<ClusterWork?> PassGuardAsync(MemberWork[] works)
         {
             await using var cluster = new ClusterWork(

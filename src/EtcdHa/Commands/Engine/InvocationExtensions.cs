@@ -5,7 +5,8 @@ namespace EtcdHa.Commands;
 internal static class InvocationExtensions
 {
     /// <summary>
-    /// Creates the run identity that journals, locks and reports show. It has the command name and, if specified, -AllowQuorumLoss.
+    /// Creates the identity of this cmdlet execution, which journals, locks and reports show. It includes the command name and, if
+    /// specified, -AllowQuorumLoss.
     /// </summary>
     public static RunIdentity ToRun(this InvocationInfo invocation)
     {

@@ -29,7 +29,7 @@ public abstract class MemberCommand : AsyncCmdlet
 
     /// <summary>
     /// The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove,
-    /// repair, move or rename a member require a name. A piped result of an earlier step selects its own member.
+    /// repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
@@ -59,13 +59,13 @@ public abstract class MemberCommand : AsyncCmdlet
     /// <summary>How the cmdlet uses the staging folder.</summary>
     private protected virtual StagingUse Staging => StagingUse.IfPresent;
 
-    /// <summary>Whether the step runs once per topology instead of once per member.</summary>
+    /// <summary>Whether the cmdlet does its work once per topology instead of once per member.</summary>
     private protected virtual bool IsPerTopology => false;
 
     /// <summary>Whether an invalid topology causes a non-terminating error, so that the other topologies are still processed.</summary>
     private protected virtual bool ContinuesOnError => false;
 
-    /// <summary>The identity of this command's run on the hosts.</summary>
+    /// <summary>The identity of this cmdlet execution, as recorded in the hosts' locks and journals.</summary>
     private protected RunIdentity ThisRun => _run!;
 
     /// <summary>Returns the target that ShouldProcess shows for a member.</summary>
@@ -104,7 +104,7 @@ public abstract class MemberCommand : AsyncCmdlet
         Check(topology);
         foreach (EtcdMember member in Select(topology))
         {
-            // An earlier step sends one or more results per member. Confirm each member only once.
+            // The previous cmdlet in the pipeline may send several objects per member. Ask for confirmation only once per member.
             if (_seen.Add((topology, staging, IsPerTopology ? null : member)))
             {
                 Confirm(new MemberWork(topology, member, staging));

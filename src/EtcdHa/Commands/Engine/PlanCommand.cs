@@ -1,12 +1,13 @@
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that plans a cluster.</summary>
+/// <summary>The base class of cmdlets that compute the installation plan of a cluster.</summary>
 public abstract class PlanCommand : ClusterCommand
 {
     /// <summary>
-    /// Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an
-    /// error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID
-    /// and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.
+    /// Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error
+    /// that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its
+    /// member ID and cluster ID are the expected ones. Data that the cluster token identifies as the member's own is always used. No data
+    /// is deleted.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }

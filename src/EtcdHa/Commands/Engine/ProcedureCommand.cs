@@ -3,11 +3,13 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that changes a cluster through the runner. It shows one plan, asks once, and writes one
-/// <see cref="EtcdOperation"/>. A run that does not complete is a terminating error.</summary>
+/// <summary>
+/// The base class of cmdlets that change a cluster by running a <see cref="Procedure"/>. Such a cmdlet shows one plan, asks for one
+/// confirmation, and writes one <see cref="EtcdOperation"/>. A failure is a terminating error.
+/// </summary>
 public abstract class ProcedureCommand : ClusterCommand
 {
-    /// <summary>The timeouts and waivers that the cmdlet's parameters set.</summary>
+    /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
     private protected virtual OperationSettings Limits => new();
 
     /// <summary>Creates the procedure from the cmdlet's parameters.</summary>

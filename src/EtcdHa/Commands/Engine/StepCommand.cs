@@ -5,25 +5,31 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>One step of the kubeadm guide. It uses the runner as <see cref="ProcedureCommand"/> does, but it is made for the middle of a
-/// pipeline: it writes one result for each host and one non-terminating error for each host that fails, so that the next step continues
-/// with the other hosts.</summary>
+/// <summary>
+/// The base class of cmdlets that perform one step of the kubeadm guide and are chained in a pipeline. Unlike
+/// <see cref="ProcedureCommand"/>, such a cmdlet writes one result per host, and a non-terminating error for each failed host. The next
+/// cmdlet in the pipeline then continues with the remaining hosts.
+/// </summary>
 public abstract class StepCommand : ClusterCommand
 {
-    /// <summary>The timeouts and waivers that the cmdlet's parameters set.</summary>
+    /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
     private protected virtual OperationSettings Limits => new();
 
     /// <summary>Creates the procedure from the cmdlet's parameters.</summary>
-    /// <param name="members">The members that were chosen with -Member or by the results of an earlier step; all by default.</param>
+    /// <param name="members">The members that were selected with -Member or piped in from the previous cmdlet; all members by
+    /// default.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
-    /// <summary>Whether the whole plan goes through ShouldProcess. If not, the step asks only before it disrupts a running etcd.</summary>
+    /// <summary>
+    /// Whether the cmdlet calls ShouldProcess for its whole plan. If false, it asks only before it disrupts a running etcd.
+    /// </summary>
     private protected virtual bool ConfirmsPlan => true;
 
-    // The plan of a step needs no host. The guard runs after the confirmation, so that -WhatIf and a missing file connect to none.
+    // Postpone the safety checks to ConnectAsync, which runs after the confirmation. With -WhatIf, or if a local file is missing, the
+    // cmdlet then connects to no host.
     private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Passes the cluster guard. This is the first connection to a host.</summary>
+    /// <summary>Runs the safety checks of <see cref="ClusterGuard"/>, which open the first connections to the hosts.</summary>
     private protected virtual Task ConnectAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         foreach (EtcdMember member in cluster.Members)
@@ -35,7 +41,7 @@ public abstract class StepCommand : ClusterCommand
             }
             catch (EtcdHaException)
             {
-                // The procedure leaves out a host whose SSH settings are invalid, and reports it.
+                // Ignore invalid SSH settings here. The procedure reports them later and skips that host.
             }
         }
 

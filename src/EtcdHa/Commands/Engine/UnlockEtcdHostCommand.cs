@@ -4,17 +4,17 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Breaks the lock on hosts so that another run can change them before the lock expires.</summary>
+/// <summary>Breaks the lock on hosts so that another command can change them before the lock expires.</summary>
 /// <remarks>
-/// <para>You rarely need this cmdlet. If a workstation or connection is lost, the lock expires after 40 seconds. Use this cmdlet for a run
-/// that is still connected but hangs. That run stops before its next step.</para>
-/// <para>A step that is still running gets ten seconds to finish. If it does not finish, the host is not unlocked, because two runs would
-/// change it at the same time.</para>
+/// <para>You rarely need this cmdlet. If a workstation or connection is lost, the lock expires after 40 seconds. Use this cmdlet if the
+/// command that holds the lock is still connected but hangs. That command stops before its next change.</para>
+/// <para>A script that is still running on the host gets ten seconds to finish. If it does not finish, the host is not unlocked, because
+/// two commands would then change the host at the same time.</para>
 /// </remarks>
 /// <example>
 /// <summary>Break the lock of one host</summary>
 /// <code>$topology | Unlock-EtcdHost -Member infra1</code>
-/// <para>Prompts for confirmation, breaks the lock, and returns the run that held it.</para>
+/// <para>Prompts for confirmation, breaks the lock, and returns the journal entry of the command that held it.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Unlock, "EtcdHost", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdRunJournal))]

@@ -2,8 +2,10 @@ using EtcdHa.Completion;
 
 namespace EtcdHa.Commands;
 
-/// <summary>A cmdlet that always changes the whole cluster. It has no -Member parameter. It refuses a piped result that describes one
-/// member, because the operator who filtered such results does not mean the whole cluster.</summary>
+/// <summary>
+/// The base class of cmdlets that always change the whole cluster, and so have no -Member parameter. A piped object that describes a single
+/// member is refused, because the operator probably meant only that member.
+/// </summary>
 public abstract class WholeClusterCommand : ProcedureCommand
 {
     /// <summary>The topology of the cluster, or the path of its file.</summary>

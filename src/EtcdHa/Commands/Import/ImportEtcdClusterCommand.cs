@@ -214,7 +214,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         }
     }
 
-    // Host-specific settings, such as the fingerprint and secrets, stay with this host. The other settings apply to all hosts.
+    // Creates a one-member topology for the first host. Its fingerprint and secrets apply only to that host; its other SSH settings apply
+    // to all hosts.
     private static EtcdTopology KnownOf(EtcdSshTarget target, string? userName) => new()
     {
         KubernetesVersion = "",

@@ -64,7 +64,7 @@ public sealed class ImportEtcdKubeadmConfigCommand : PSCmdlet
         bool literal = ParameterSetName == ByLiteralPath;
         foreach (string path in literal ? LiteralPath : Path)
         {
-            // A missing file could mean a missing member, so the error is terminating.
+            // A missing file is a terminating error, because continuing could produce a topology that lacks a member.
             this.Require(path, () => _files.AddRange(FilePaths.Existing(this, path, literal)));
         }
     }

@@ -12,8 +12,9 @@ namespace EtcdHa.Commands;
 /// up to date are not changed. Certificates that have expired or do not match the CA or their key are refused before anything is copied,
 /// because a running etcd would use them immediately.</para>
 /// <para>By default, the cmdlet prompts for confirmation only before it disrupts a running etcd.</para>
-/// <para>The CA key is copied only to the member that caKeyHost in the topology names. Without caKeyHost, a first build copies the key to
-/// the first member and records that; the hosts of an existing cluster get no copy.</para>
+/// <para>The CA key is copied only to the member that caKeyHost in the topology names. If caKeyHost is not set and the cluster is new, the
+/// key is copied to the first member, which is then recorded as caKeyHost. If caKeyHost is not set for an existing cluster, no host gets
+/// the key.</para>
 /// <para>A host that has a different CA is refused without -ReplaceCa. While etcd is running with that CA, the host is refused even with
 /// -ReplaceCa, because the members would no longer trust each other.</para>
 /// <para>See about_EtcdHa_Install.</para>

@@ -15,7 +15,7 @@ namespace EtcdHa.Commands;
 /// and patch version. Use the result to pull or mirror the image before the hosts need it.</para>
 /// <para>With -From, the cmdlet runs kubeadm on a host instead. Use this for a Kubernetes version that is newer than this module, and pass
 /// the tag to New-EtcdTopology as -ImageTag.</para>
-/// <para>-All returns every image of the version in kubeadm's order: the control plane images, CoreDNS, pause and etcd.</para>
+/// <para>-All returns every image of the Kubernetes version in kubeadm's order: the control plane images, CoreDNS, pause and etcd.</para>
 /// </remarks>
 /// <example>
 /// <summary>Get the etcd image of a topology</summary>
@@ -40,7 +40,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     private const string ByVersion = "KubernetesVersion";
     private const string ByHost = "Host";
 
-    // An earlier step sends one result per member, all with the same topology.
+    // The topologies that were already processed. The previous cmdlet in the pipeline may send the same topology once per member.
     private readonly HashSet<EtcdTopology> _seen = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The topology, the path of a topology file, or the result of an earlier command that contains the topology.</summary>
@@ -68,13 +68,13 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
 
     /// <summary>
     /// The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is
-    /// kubeadm's repository for the version.
+    /// kubeadm's repository for the Kubernetes version.
     /// </summary>
     [Parameter(ParameterSetName = ByTopology), Parameter(ParameterSetName = ByVersion)]
     [ValidateNotNullOrEmpty, PSDefaultValue(Help = "registry.k8s.io; k8s.gcr.io before 1.25")]
     public string? ImageRepository { get; set; }
 
-    /// <summary>Returns all images of the version, not only the etcd image.</summary>
+    /// <summary>Returns all images of the Kubernetes version, not only the etcd image.</summary>
     [Parameter]
     public SwitchParameter All { get; set; }
 

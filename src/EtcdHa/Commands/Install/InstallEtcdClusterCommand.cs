@@ -14,8 +14,8 @@ namespace EtcdHa.Commands;
 /// <para>If the cluster already matches the topology, the command only verifies its files and its health. If a host fails, the other hosts
 /// are still installed, as long as no running member has to restart. Run the command again to resume. If a member does not become healthy,
 /// the error has the last lines of its log.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun with every step, file check and health
+/// check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -33,9 +33,10 @@ namespace EtcdHa.Commands;
 public sealed class InstallEtcdClusterCommand : ProcedureCommand
 {
     /// <summary>
-    /// Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an
-    /// error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID
-    /// and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.
+    /// Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error
+    /// that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its
+    /// member ID and cluster ID are the expected ones. Data that the cluster token identifies as the member's own is always used. No data
+    /// is deleted.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
@@ -54,9 +55,11 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter SkipHostCheck { get; set; }
 
-    /// <summary>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes
-    /// new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself.
-    /// The switch has no effect in the first build.</summary>
+    /// <summary>
+    /// Changes initial-cluster-state from new to existing on every member that still has new, with one restart each. A new cluster is
+    /// installed with new, as in the kubeadm guide. With that value, a majority of members that lose their data at the same time would
+    /// start an empty cluster. This switch has no effect while a new cluster is being installed.
+    /// </summary>
     [Parameter]
     public SwitchParameter DisableBootstrap { get; set; }
 

@@ -16,14 +16,15 @@ namespace EtcdHa.Commands;
 
 /// <summary>Runs a plan of Get-EtcdPlan, and makes no change that the plan does not show.</summary>
 /// <remarks>
-/// <para>The command first inspects every host again. It refuses the plan if a file is neither as it was when the plan was made nor as the
-/// plan leaves it, or if the plan's file was edited. Run the same plan again to resume an interrupted run.</para>
+/// <para>The cmdlet first inspects every host again. Each file must be either unchanged since the plan was made, or already in its planned
+/// state; otherwise the plan is refused. A plan file that was edited is also refused. If the cmdlet is interrupted, run the same plan again
+/// to resume.</para>
 /// <para>The phases are those of Install-EtcdCluster, without the checks of Test-EtcdHost. All members of a new cluster start together.
 /// Running members restart one at a time, the leader last. The command then verifies every file and waits until etcd is healthy.</para>
 /// <para>-WhatIf shows the steps that are left and changes nothing. A plan that loses the quorum, such as the restart of a single member,
 /// is refused without -AllowQuorumLoss.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun with every step, file check and health
+/// check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -139,7 +140,7 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
             await InstallProcedure.RequireQuorum(plan, Limits);
         }
 
-        // A plan file says which hosts are connected to, so an edited one is refused before the guard connects to them.
+        // Refuse an edited plan file before the safety checks connect to any host, because the file determines which hosts are contacted.
         ClusterPlanner.RequireCurrentOnWorkstation(plan, DateTimeOffset.UtcNow);
         await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _isWhatIf ? null : _run, cancellationToken);
         await cluster.RunAsync(

@@ -17,7 +17,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Write all configurations</summary>
 /// <code>$topology | New-EtcdKubeadmConfig -StagingPath ./etcd-staging</code>
-/// <para>Writes staging/infra0/kubeadmcfg.yaml and so on.</para>
+/// <para>Writes ./etcd-staging/infra0/kubeadmcfg.yaml, and a corresponding file for each other member.</para>
 /// </example>
 /// <example>
 /// <summary>Read one configuration</summary>

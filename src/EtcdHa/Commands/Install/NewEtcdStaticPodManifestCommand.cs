@@ -18,7 +18,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Write all manifests</summary>
 /// <code>$topology | New-EtcdStaticPodManifest -StagingPath ./etcd-staging</code>
-/// <para>Writes staging/infra0/etcd.yaml and so on.</para>
+/// <para>Writes ./etcd-staging/infra0/etcd.yaml, and a corresponding file for each other member.</para>
 /// </example>
 /// <example>
 /// <summary>Compare a manifest with the one on a host</summary>

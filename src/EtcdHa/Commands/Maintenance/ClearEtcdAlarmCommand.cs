@@ -16,8 +16,8 @@ namespace EtcdHa.Commands;
 /// replaces that member's data and clears the alarm.</para>
 /// <para>An alarm on one member blocks writes on all members, so the cmdlet always clears the alarms of the whole cluster.</para>
 /// <para>If the cmdlet succeeds, all alarms are cleared and the cluster has accepted a test write.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member, with -Recover.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member if you use
+/// -Recover. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_DatabaseFullDefrag.</para>
 /// </remarks>
 /// <example>

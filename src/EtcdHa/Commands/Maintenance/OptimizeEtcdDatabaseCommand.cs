@@ -18,8 +18,8 @@ namespace EtcdHa.Commands;
 /// <para>The kubelet restarts an etcd that does not respond for 80 seconds. The cmdlet estimates the duration from the speed of the first
 /// member, and refuses a member that would take more than 60 seconds. In that case, use -Offline, which stops etcd, defragments it with the
 /// tool in its image, and starts it again.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member. If the
+/// operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_DatabaseFullDefrag.</para>
 /// </remarks>
 /// <example>

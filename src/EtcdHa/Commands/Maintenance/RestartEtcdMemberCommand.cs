@@ -12,8 +12,8 @@ namespace EtcdHa.Commands;
 /// transfers its leadership first.</para>
 /// <para>The cmdlet verifies that each member has a new, healthy process. If a member does not recover, the remaining members are not
 /// restarted.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberRestart for each member.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRestart for each member. If the operation
+/// fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>

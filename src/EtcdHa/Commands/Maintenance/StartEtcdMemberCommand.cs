@@ -12,8 +12,8 @@ namespace EtcdHa.Commands;
 /// already started a member, the cmdlet only waits for it. If the whole cluster was stopped, start all members in one command.</para>
 /// <para>A member is refused if its data is missing, if it was removed from the cluster, or if the cluster was bootstrapped again. The
 /// error names the cmdlet that fixes the problem.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member that was started.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberStatus for each member that was started.
+/// If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>

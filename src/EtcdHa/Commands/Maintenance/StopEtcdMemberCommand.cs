@@ -14,8 +14,8 @@ namespace EtcdHa.Commands;
 /// does not exit, the manifest is restored. No process is killed.</para>
 /// <para>Get-EtcdMember, Get-EtcdCluster and Compare-EtcdCluster report the member as stopped, and no plan starts it. While it is stopped,
 /// the cluster tolerates one failure fewer.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberStatus for each member. If the operation
+/// fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>

@@ -17,8 +17,8 @@ namespace EtcdHa.Commands;
 /// earlier do not support learners and are refused.</para>
 /// <para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to
 /// add the member to the API servers.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
+/// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_AddRemoveMember.</para>
 /// </remarks>
 /// <example>

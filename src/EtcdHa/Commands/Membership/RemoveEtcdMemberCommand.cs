@@ -13,9 +13,9 @@ namespace EtcdHa.Commands;
 /// <para>On the host, the cmdlet removes the manifest from the manifest folder and waits for etcd to exit. It then renames the
 /// certificates, the kubelet files and the data. Nothing is deleted. If the host is unreachable, the cmdlet reports that; do not bring that
 /// host back online unchanged.</para>
-/// <para>A healthy member is stopped before it is removed, so that it finishes the requests it has accepted. If the others would have no
-/// quorum meanwhile, as in a cluster of two, it is removed while it runs, with a warning. If the command is interrupted
-/// between the two steps, run it again, or run Start-EtcdMember.</para>
+/// <para>A healthy member is stopped before it is removed, so that it finishes the requests that it has accepted. If stopping the member
+/// would lose the quorum, as in a cluster of two, the member is removed while it is running, with a warning. If the command is interrupted
+/// between the stop and the removal, run the command again, or run Start-EtcdMember.</para>
 /// <para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the
 /// key.</para>
 /// <para>To uninstall a member from its host but keep it in the member list, use Uninstall-EtcdMember.</para>
@@ -23,8 +23,8 @@ namespace EtcdHa.Commands;
 /// changed.</para>
 /// <para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to
 /// remove the member from the API servers.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
+/// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_AddRemoveMember.</para>
 /// </remarks>
 /// <example>
@@ -45,8 +45,10 @@ public sealed class RemoveEtcdMemberCommand : ProcedureCommand
     [Parameter, ValidateNotNullOrEmpty]
     public string? MemberId { get; set; }
 
-    /// <summary>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot
-    /// be rolled back afterwards.</summary>
+    /// <summary>
+    /// Removes the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back
+    /// afterwards.
+    /// </summary>
     [Parameter]
     public SwitchParameter FinishUpgrade { get; set; }
 

@@ -21,8 +21,8 @@ namespace EtcdHa.Commands;
 /// reachable, the member is uninstalled from it, as with Remove-EtcdMember. The member keeps its name, its arguments and any DNS name,
 /// which must resolve to the new host.</para>
 /// <para>The result contains the new topology. Run Update-EtcdExternalConfig to update the API servers.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
+/// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_ReplaceHost.</para>
 /// </remarks>
 /// <example>
@@ -59,8 +59,10 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
     [Parameter]
     public SwitchParameter SkipSnapshot { get; set; }
 
-    /// <summary>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot
-    /// be rolled back afterwards.</summary>
+    /// <summary>
+    /// Repairs the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back
+    /// afterwards.
+    /// </summary>
     [Parameter]
     public SwitchParameter FinishUpgrade { get; set; }
 

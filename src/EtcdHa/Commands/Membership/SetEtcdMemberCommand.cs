@@ -11,8 +11,8 @@ namespace EtcdHa.Commands;
 /// its ID and its data, gets new certificates, and restarts once. The other members do not restart.</para>
 /// <para>The command is refused if the other members would not keep a quorum during the restart. If it is interrupted, run it again. To
 /// move a member to a different host, use Repair-EtcdMember -Address.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
+/// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Change the address of a member</summary>

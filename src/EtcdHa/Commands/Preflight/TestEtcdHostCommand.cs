@@ -21,8 +21,8 @@ namespace EtcdHa.Commands;
 /// image and the sandbox image.</para>
 /// <para>The resource checks cover the client, peer and metrics ports, free disk space and inodes, disk write latency, and write access for
 /// root. The cmdlet also reports existing data (by member ID and cluster ID), certificates, and files in the manifest folder.</para>
-/// <para>Each host connects to the client port and peer port of every other host. If a host has no manifest and nothing listens on a port,
-/// systemd-socket-activate listens during the check, for at most 45 seconds.</para>
+/// <para>Each host tests its connection to the client port and peer port of every other host. If a host has no manifest and nothing listens
+/// on such a port, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds.</para>
 /// <para>The write tests create and remove directories named .etcdha.*, but never in the manifest folder. Nothing is pulled, installed or
 /// configured.</para>
 /// <para>The hosts of one cluster are always checked together, even if they exceed -ThrottleLimit.</para>

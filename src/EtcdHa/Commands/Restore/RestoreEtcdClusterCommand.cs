@@ -26,8 +26,8 @@ namespace EtcdHa.Commands;
 /// hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers
 /// that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</para>
 /// <para>To resume an interrupted restore, run the same command on any workstation that has the staging folder.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdClusterRestore.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the
+/// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_DisasterRecovery.</para>
 /// </remarks>
 /// <example>
@@ -89,13 +89,16 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
     public SwitchParameter SkipHashCheck { get; set; }
 
-    /// <summary>Accepts a snapshot of another cluster, which is a snapshot whose members all had other addresses. Also accepts a staging
-    /// folder that belongs to another cluster.</summary>
+    /// <summary>
+    /// Accepts a snapshot of another cluster. A snapshot counts as another cluster's if none of its members has an address in the topology.
+    /// Also accepts a staging folder that belongs to another cluster.
+    /// </summary>
     [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
     public SwitchParameter AllowForeignSnapshot { get; set; }
 
     /// <summary>
-    /// Continues even if the etcd image is too old to raise the revision. Use this only for a cluster that Kubernetes does not use.
+    /// Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch
+    /// only for a cluster that Kubernetes does not use.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowOldRevision { get; set; }
@@ -112,7 +115,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.Restore, [.. members.Where(member => !LostMember.Contains(member.Name))]);
 
-    // The restored cluster gets a new token, so the token in the topology and the staging folder does not matter.
+    // The restored cluster gets a new initial-cluster-token, so the staging folder's token does not have to match the topology.
     private protected override StagingUse Staging => StagingUse.None;
 
     private protected override void Collect()
@@ -128,7 +131,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new RestoreProcedure(
         context,
-        // A cluster without a name is shown as its member names with commas, which PowerShell reads as an array.
+        // Join the values again: a cluster without a name is identified as infra0,infra1,infra2, which PowerShell splits into an array.
         new(string.Join(',', ClusterName))
         {
             SnapshotPath = _snapshotPath,

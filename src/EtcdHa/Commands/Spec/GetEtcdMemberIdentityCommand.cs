@@ -52,8 +52,8 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
     public string[] Path { get; set; } = [];
 
     /// <summary>
-    /// The staging folder that provides the topology, or only the token if you pass a topology. The default is etcd-staging next to the
-    /// topology file, or in the current location if there is no file.
+    /// The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The
+    /// default is etcd-staging next to the topology file, or in the current location if there is no file.
     /// </summary>
     [Parameter(ParameterSetName = OfStaging)]
     [Parameter(ValueFromPipelineByPropertyName = true, ParameterSetName = OfTopology)]
@@ -94,7 +94,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
 
     private void Show(EtcdTopology given, string staging)
     {
-        // An earlier step sends one result per member. Show each cluster only once.
+        // The previous cmdlet in the pipeline may send one object per member. Show each cluster only once.
         if (!_shown.Add((given, staging)))
         {
             return;

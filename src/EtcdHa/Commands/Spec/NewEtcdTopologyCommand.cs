@@ -11,8 +11,8 @@ namespace EtcdHa.Commands;
 /// <summary>Creates a topology, which describes the members and settings of a cluster.</summary>
 /// <remarks>
 /// <para>The cmdlet validates names, addresses, ports, versions, SANs and validity periods. It does not connect to any host.</para>
-/// <para>By default, each build gets a unique initial-cluster-token. Two builds with the same addresses and token would have the same IDs,
-/// so leftover data from the first could join the second.</para>
+/// <para>By default, each new cluster gets a unique initial-cluster-token. Two clusters with the same addresses and token would have the
+/// same IDs, so a member with leftover data from the first cluster could join the second.</para>
 /// <para>The staging folder stores the token, so a script produces the same files when you run it again. -NoInitialClusterToken omits the
 /// token, as the kubeadm guide does.</para>
 /// <para>See about_EtcdHa_Install.</para>
@@ -114,7 +114,9 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter, Alias("CaCertificateValidityPeriod"), DurationTransformation]
     public TimeSpan CaCertificateValidity { get; set; } = TimeSpan.FromHours(87600);
 
-    /// <summary>The member whose host gets the CA's private key. Default: a first build chooses the first member.</summary>
+    /// <summary>
+    /// The member whose host gets the CA's private key. By default, the first member gets the key when a new cluster is installed.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member")]
     public string? CaKeyHost { get; set; }
 
@@ -135,8 +137,11 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = KubeletOptions.DefaultConfigPath)]
     public string? ConfigPath { get; set; }
 
-    /// <summary>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes
-    /// versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</summary>
+    /// <summary>
+    /// The format of the kubelet's configuration. Flags113, Flags115 and Flags123 put flags in the systemd drop-in, as for Kubernetes 1.13,
+    /// 1.15 and 1.23. ConfigFile uses a KubeletConfiguration file, as for 1.27 and later. Auto (the default) chooses by the kubelet version
+    /// on the host.
+    /// </summary>
     [Parameter]
     public EtcdKubeletGeneration Generation { get; set; }
 
@@ -149,8 +154,10 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [ArgumentCompleter(typeof(RuntimeEndpointCompleter))]
     public string? ContainerRuntimeEndpoint { get; set; }
 
-    /// <summary>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They
-    /// need kubelet 1.27 or later. Fields that running etcd depends on are refused.</summary>
+    /// <summary>
+    /// Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. Requires
+    /// kubelet 1.27 or later. You cannot override the fields that EtcdHa sets in order to run etcd.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, KubeletSetting]
     public IDictionary? KubeletSetting { get; set; }
 
@@ -181,7 +188,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter]
     public string[] PeerCertSan { get; set; } = [];
 
-    /// <summary>The initial-cluster-token. By default, a unique token is generated for each build.</summary>
+    /// <summary>The initial-cluster-token. By default, a unique token is generated for each new cluster.</summary>
     [Parameter(ParameterSetName = WithToken), ValidateNotNullOrEmpty, PSDefaultValue(Help = "generated for each build")]
     public string? InitialClusterToken { get; set; }
 
@@ -255,8 +262,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public TimeSpan? ConnectTimeout { get; set; }
 
     /// <summary>
-    /// The time limit for one command on a host. By default, each step has its own limit. Specify a duration such as 90s or 5m, or a number
-    /// of seconds.
+    /// The time limit for one command on a host. By default, the limit depends on the command. Specify a duration such as 90s or 5m, or a
+    /// number of seconds.
     /// </summary>
     [Parameter(DontShow = true), Duration]
     public TimeSpan? CommandTimeout { get; set; }

@@ -57,8 +57,8 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     {
         this.Attempt(StagingPath, () =>
         {
-            // Remove only at the end: an earlier step sends one result per member, and might still be reading the folder for the next
-            // member.
+            // Only collect the path here, and remove the files in EndProcessing. The previous cmdlet in the pipeline may still be reading
+            // the folder for its next member.
             string path = FilePaths.New(this, StagingPath);
             if (!_folders.Exists(f => f.Path == path))
             {

@@ -3,12 +3,12 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Initializes the staging folder for a step that can be the first to use it.</summary>
+/// <summary>Initializes the staging folder for a cmdlet that may be the first to use it.</summary>
 internal static class StagedWork
 {
     /// <summary>
-    /// Assigns a token to each cluster's topology and saves the topology in its staging folder, just before it returns that cluster's
-    /// members.
+    /// Enumerates the members cluster by cluster. Before it returns a cluster's members, it gives the topology an initial-cluster-token and
+    /// saves the topology in the staging folder.
     /// </summary>
     /// <returns>The members, cluster by cluster, with the topology that has the token.</returns>
     public static IEnumerable<MemberWork> Begin(IReadOnlyList<MemberWork> members, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ namespace EtcdHa.Commands;
 /// <summary>How a cmdlet uses the staging folder.</summary>
 internal enum StagingUse
 {
-    /// <summary>The cmdlet compares with the folder if it exists.</summary>
+    /// <summary>The cmdlet uses the staging folder for comparisons if the folder exists, and also works without it.</summary>
     IfPresent,
 
     /// <summary>The cmdlet reads or writes the folder, which must belong to only one cluster.</summary>

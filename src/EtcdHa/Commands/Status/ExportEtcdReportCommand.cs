@@ -108,7 +108,10 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
-    /// <summary>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then has its plan and steps.</summary>
+    /// <summary>
+    /// The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then includes the plan and the steps of that
+    /// operation.
+    /// </summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfRun), ValidateNotNull]
     public EtcdOperation? Run { get; set; }
 
@@ -174,7 +177,8 @@ public sealed class ExportEtcdReportCommand : PlanCommand
             cancellationToken);
         files.Write(report, withSchema: !NoSchema);
 
-        // After the error of an unreachable host, the operator could otherwise assume that the export failed.
+        // Say that the report was written. After an error about an unreachable host, the operator could otherwise assume that the export
+        // failed.
         if (report.Summary.Findings.Count(finding => finding.Severity == ReportSeverity.Problem) is > 0 and int problems)
         {
             cluster.Pipeline.WriteWarning(
@@ -191,7 +195,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         }
     }
 
-    // Without a client certificate the rest of the report is still worth having.
+    // Returns null if there is no client certificate. The report is then written without a health check.
     private EtcdClientCredentials? Credentials(ClusterWork cluster, out string? problem)
     {
         problem = null;

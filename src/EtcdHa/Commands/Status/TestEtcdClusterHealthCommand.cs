@@ -141,7 +141,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
-        // Results of an earlier step arrive in completion order. Sort them in topology order.
+        // Objects from the previous cmdlet in the pipeline arrive in the order in which the hosts finished. Sort them in topology order.
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
         var direct = new HealthProbe(new EtcdHealthClient(), null, Targets);
@@ -181,7 +181,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         { StagingPath = work.StagingPath };
     }
 
-    // This cmdlet is the last step of the kubeadm guide, so it is the first to see the new cluster healthy.
+    // Saves the ID of a newly installed cluster in its topology. This cmdlet is the last step of the kubeadm guide, so it is the first to
+    // see the new cluster healthy.
     private void RecordFirstBuilds(IEnumerable<EtcdEndpointHealth> rows, IPipeline pipeline)
     {
         foreach (IGrouping<(EtcdTopology?, string?), EtcdEndpointHealth> cluster in rows.GroupBy(row => (row.Topology, row.StagingPath)))
@@ -195,7 +196,7 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             }
             catch (EtcdHaException e)
             {
-                // A monitoring job may have read-only files.
+                // This is not an error, because a monitoring job may have only read access to the topology and the staging folder.
                 pipeline.WriteVerbose($"The cluster ID was not recorded: {e.Message}");
             }
         }
@@ -207,7 +208,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             ? member.SshTarget ?? new EtcdSshTarget(member.Address, From!.Port, From.UserName)
             : From;
 
-    // A token that New-EtcdTopology generated identifies this cluster only if the staging folder has stored it.
+    // Adds warnings about cluster IDs that differ from the ID computed from the topology. Skipped for a generated initial-cluster-token
+    // without a staging folder, because only the folder knows the cluster's real token.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows
@@ -274,7 +276,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
     }
 
-    // As after Import-EtcdCluster: the staging folder has certificates, the hosts have their keys.
+    // Checks whether the client key must be read from a host. This is the case after Import-EtcdCluster, which stores certificates but no
+    // member keys in the staging folder.
     private bool IsOnHosts(MemberWork work)
     {
         var folder = new StagingFolder(work.StagingPath);

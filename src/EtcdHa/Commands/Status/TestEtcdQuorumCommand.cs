@@ -31,11 +31,11 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
 
     private bool _isAllowed = true;
 
-    /// <summary>The step to evaluate: Restart (the default), Stop, Add or Remove.</summary>
+    /// <summary>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</summary>
     [Parameter]
     public EtcdQuorumStep Step { get; set; }
 
-    /// <summary>Returns one Boolean instead of rows. It is $true if the step is safe now.</summary>
+    /// <summary>Returns one Boolean instead of rows. It is $true if the action that -Step names is safe now.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 

@@ -117,8 +117,8 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     public TimeSpan? ConnectTimeout { get; set; }
 
     /// <summary>
-    /// The time limit for one command on a host. By default, each step has its own limit. Specify a duration such as 90s or 5m, or a number
-    /// of seconds.
+    /// The time limit for one command on a host. By default, the limit depends on the command. Specify a duration such as 90s or 5m, or a
+    /// number of seconds.
     /// </summary>
     [Parameter, Duration]
     public TimeSpan? CommandTimeout { get; set; }

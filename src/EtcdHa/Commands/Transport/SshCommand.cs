@@ -58,11 +58,13 @@ public abstract class SshCommand : MemberCommand
     {
     }
 
-    /// <summary>What the cmdlet does to the hosts of the chosen members; null for a cmdlet that does not change them. A cmdlet that
-    /// returns a request passes the cluster guard before its own work starts.</summary>
+    /// <summary>
+    /// Describes the change that the cmdlet makes to the selected members' hosts; null if it changes nothing. If a change is returned,
+    /// <see cref="Core.Engine.ClusterGuard"/> checks it before the cmdlet starts its work.
+    /// </summary>
     private protected virtual ChangeRequest? ChangeOf(IReadOnlyList<EtcdMember> members) => null;
 
-    /// <summary>Passes the cluster guard, if the cmdlet changes hosts.</summary>
+    /// <summary>Runs the safety checks of <see cref="Core.Engine.ClusterGuard"/> if the cmdlet changes hosts.</summary>
     private protected virtual Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => ChangeOf(cluster.Members) is { } request
             ? cluster.GuardAsync(request, IsDryRun ? null : ThisRun, cancellationToken)

@@ -18,7 +18,7 @@ public abstract class UninstallCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    // Renaming the certificates on a host does not require a staging folder.
+    // The staging folder is optional, because uninstalling only renames files on the hosts.
     private protected sealed override StagingUse Staging => StagingUse.IfPresent;
 
     private protected sealed override OperationSettings Limits => new()

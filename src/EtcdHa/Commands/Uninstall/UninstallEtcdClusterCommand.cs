@@ -11,8 +11,8 @@ namespace EtcdHa.Commands;
 /// UTC time stamp, so you can recover them. To uninstall only some members and protect the quorum, use Uninstall-EtcdMember.</para>
 /// <para>The cmdlet also cleans up a partial installation. A second run reports Unchanged. The staging folder is kept; use
 /// Remove-EtcdStaging to remove it.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberRemoval for each member.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation
+/// fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Uninstall a cluster</summary>

@@ -16,8 +16,8 @@ namespace EtcdHa.Commands;
 /// cluster, use Remove-EtcdMember.</para>
 /// <para>To reinstall a member, first rename its data directory back, and then run Install-EtcdCluster. An existing member cannot start
 /// with an empty data directory ("has already been bootstrapped" in the etcd log).</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdMemberRemoval for each member.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation
+/// fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Uninstall one member</summary>

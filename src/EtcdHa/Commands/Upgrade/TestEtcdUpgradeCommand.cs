@@ -39,13 +39,14 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
     public string? EtcdVersion { get; set; }
 
     /// <summary>
-    /// The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.
+    /// The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If
+    /// you also specify -EtcdVersion, this parameter selects only the manifest.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
-    /// <summary>Allows the previous minor version as the target, like Update-EtcdCluster -Downgrade.</summary>
+    /// <summary>Allows the previous etcd minor version as the target, like Update-EtcdCluster -Downgrade.</summary>
     [Parameter]
     public SwitchParameter Downgrade { get; set; }
 

@@ -25,8 +25,8 @@ namespace EtcdHa.Commands;
 /// the members are then downgraded one at a time. Until the last member is downgraded, you can roll back with -Undo.</para>
 /// <para>With -HoldLast, one member keeps the old version, so that you can still roll back with -Undo.</para>
 /// <para>The topology file and the staging folder are updated, and the result contains the new topology.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdRun for each version.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun for each etcd version that was installed. If
+/// the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_UpgradeRollback.</para>
 /// </remarks>
 /// <example>
@@ -69,23 +69,31 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     public string? EtcdVersion { get; set; }
 
     /// <summary>
-    /// The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.
+    /// The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If
+    /// you also specify -EtcdVersion, this parameter selects only the manifest.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
-    /// <summary>Allows a downgrade to the previous minor version. Requires etcd 3.6 or later, which converts its data first.</summary>
+    /// <summary>
+    /// Allows a downgrade to the previous etcd minor version. The cluster must run etcd 3.6 or later, which converts its data to the older
+    /// format first.
+    /// </summary>
     [Parameter(ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd)]
     public SwitchParameter Downgrade { get; set; }
 
-    /// <summary>Keeps the last member on its current version until you run the command again, so that a rollback stays possible.</summary>
+    /// <summary>
+    /// Keeps the last member on its current etcd version until you run the command again, so that a rollback stays possible.
+    /// </summary>
     [Parameter(ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd)]
     public SwitchParameter HoldLast { get; set; }
 
-    /// <summary>Rolls back an upgrade or downgrade that is not finished. This is possible while at least one member still runs the
-    /// previous version, for example after -HoldLast or a failure. If etcd has forgotten a downgrade and the staging folder is lost,
-    /// specify the version with -EtcdVersion instead.</summary>
+    /// <summary>
+    /// Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for
+    /// example after -HoldLast or a failure. If etcd no longer reports an unfinished downgrade and the staging folder is lost, specify the
+    /// etcd version to return to with -EtcdVersion instead.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(Undo))]
     public SwitchParameter Undo { get; set; }
 
@@ -125,7 +133,7 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
 
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members) => new(ClusterOperation.Upgrade, members);
 
-    // -Undo:$false selects the parameter set too, and must not roll back.
+    // Check the value of -Undo, because -Undo:$false also selects the Undo parameter set but must not start a rollback.
     private protected override void Begin()
     {
         if (ParameterSetName == nameof(Undo) && !Undo)

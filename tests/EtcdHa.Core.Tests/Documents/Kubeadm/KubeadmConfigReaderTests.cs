@@ -81,7 +81,7 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Theory]
-    [InlineData("certificatesDir: *nothing", "(3,18): the file is not valid YAML: the alias nothing without a preceding anchor")]
+    [InlineData("certificatesDir: *nothing", "(3,18): the file is not valid YAML or uses an unsupported YAML feature: the alias nothing without a preceding anchor")]
     [InlineData("etcd: &a { local: *a }", "(3,19)")]
     [InlineData("etcd:\n  <<: text", "(4,7)")]
     [InlineData("etcd: { <<: { local: {} }, local: {}, local: {} }", "appears twice")]

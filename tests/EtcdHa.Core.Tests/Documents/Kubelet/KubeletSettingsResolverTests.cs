@@ -15,7 +15,7 @@ public sealed class KubeletChoiceTests
     {
         EtcdHostException error = Refused(new KubeletOptions(Generation: EtcdKubeletGeneration.Flags113), "v1.15.0", Docker);
         Assert.Equal("KubeletFlagRemoved", error.ErrorId);
-        Assert.Contains("is v1.15.0, but the drop-in of generation Flags113 uses --allow-privileged, which was removed in kubelet 1.15", error.Message, StringComparison.Ordinal);
+        Assert.Contains("is v1.15.0, but the systemd drop-in for the kubelet configuration format Flags113 uses --allow-privileged, which was removed in kubelet 1.15", error.Message, StringComparison.Ordinal);
         Assert.Contains("-Generation Flags115", error.RecommendedAction, StringComparison.Ordinal);
 
         error = Refused(new KubeletOptions(Generation: EtcdKubeletGeneration.Flags123), "v1.27.0", Containerd);

@@ -108,9 +108,9 @@ public sealed class HostLockTests
 
         Assert.Equal("HostLocked", error.ErrorId);
         Assert.Matches(
-            $@"^{TestHost.HostName}: the host is locked by another run: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since 20..-..-.. ..:..:..Z\); last heartbeat 20..-..-.. ..:..:..Z\.",
+            $@"^{TestHost.HostName}: the host is locked by another EtcdHa command: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since 20..-..-.. ..:..:..Z\); last heartbeat 20..-..-.. ..:..:..Z\.",
             error.Message);
-        Assert.Matches(@"the lock on .* expires at 20..-..-.. ..:..:..Z, and the next run resumes", error.RecommendedAction);
+        Assert.Matches(@"the lock on .* expires at 20..-..-.. ..:..:..Z, and running that command again resumes", error.RecommendedAction);
         Assert.Equal((First, EtcdRunState.Running), (error.Holder!.RunId, error.Holder.State));
         Assert.Equal(40, (error.Holder.ExpiresAt - error.Holder.LastHeartbeat)!.Value.TotalSeconds);
         Assert.False(File.Exists(host["/etc/b"]));
@@ -442,7 +442,7 @@ public sealed class HostLockTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PlaceAsync(host.Session, "/etc/a", "1"));
 
-        Assert.Equal(("RemoteToolNotFound", $"flock (package util-linux) is not installed on {TestHost.HostName}."), (error.ErrorId, error.Message));
+        Assert.Equal(("RemoteToolNotFound", $"The host {TestHost.HostName} lacks something that EtcdHa needs: flock (package util-linux)."), (error.ErrorId, error.Message));
     }
 
     [Fact]

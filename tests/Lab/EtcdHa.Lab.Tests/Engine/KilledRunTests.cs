@@ -17,7 +17,7 @@ public sealed class KilledRunTests(OwnClusters clusters)
         string refused = Assert.Single(other.Run(Install).Errors).ToString();
         other.Succeed("T | Unlock-EtcdHost | Out-Null; " + Install);
 
-        Assert.Contains("locked by another run: ", refused, StringComparison.Ordinal);
+        Assert.Contains("locked by another EtcdHa command: ", refused, StringComparison.Ordinal);
         Assert.Contains($"{Environment.UserName}@{Environment.MachineName} (process ", refused, StringComparison.Ordinal);
         Assert.All(LabEnvironment.Hosts(), host => Assert.Empty(
             host.Root("find / -xdev -name '.etcdha.*' -not -path '/proc/*'; cat /run/etcdha/lock 2>/dev/null || true")));

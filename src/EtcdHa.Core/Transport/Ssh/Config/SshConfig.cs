@@ -125,7 +125,7 @@ internal sealed class SshConfig(SshConfigQuery query)
         return filled.ToString();
     }
 
-    // If ProxyJump has several hops, ssh expands %j to the last hop.
+    // If ProxyJump lists several jump hosts, ssh expands %j to the last one.
     private string JumpHost()
         => First("ProxyJump") is { } jump && SshConfigJump.Parse(jump.Text) is [.., var last] ? last.HostName : "";
 

@@ -118,7 +118,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
     private IEnumerable<string> Files(IReadOnlyList<SshConfigValue> values) =>
         values.Where(value => !value.IsNone).Select(value => File(value.Text, value)).Distinct();
 
-    // ssh resolves a relative path in its working directory, which is not PowerShell's location.
+    // Rejects a relative path, because ssh would resolve it in the process's working directory, which is not PowerShell's location.
     private string File(string text, SshConfigValue value)
     {
         string path = config.ExpandPath(text, value, _userName, _port);

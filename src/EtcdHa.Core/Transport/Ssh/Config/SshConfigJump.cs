@@ -6,7 +6,7 @@ internal static class SshConfigJump
     public const string Form = "[user@]host[:port], separated by commas";
     private const string Scheme = "ssh://";
 
-    /// <returns>The hops in connection order; empty for <c>none</c>; null if the text is not a valid list of hops.</returns>
+    /// <returns>The jump hosts in connection order; empty for <c>none</c>; null if the text is not a valid list of jump hosts.</returns>
     public static IReadOnlyList<EtcdSshTarget>? Parse(string text)
     {
         if (text.Equals("none", StringComparison.OrdinalIgnoreCase))

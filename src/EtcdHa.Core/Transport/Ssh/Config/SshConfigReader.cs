@@ -22,7 +22,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     // The Include depth limit of OpenSSH (readconf.c, READCONF_MAX_DEPTH). The limit also stops a file that includes itself.
     private const int MaximumDepth = 16;
 
-    // The depth limit alone is not enough: a file that includes itself twice doubles the file count at each of 16 levels.
+    // Limits the total number of included files. A file that includes itself twice would double the file count at each of 16 levels.
     private const int MaximumFiles = 256;
 
     private static readonly char[] JumpEnd = [' ', '\t', '\r', '#'];
@@ -47,7 +47,7 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         reader.Pass(path, systemPath);
         if (reader._wantsFinalPass)
         {
-            // Like ssh, read the files again for "Match final". Values from the first pass are kept.
+            // Like ssh, read the files again for "Match final". Values from the first pass take precedence.
             reader._isFinalPass = true;
             reader.Pass(path, systemPath);
         }

@@ -53,7 +53,8 @@ internal sealed record SshEnvironment(
         };
     }
 
-    // .NET follows HOME on Unix but ignores USERPROFILE on Windows, so a test or a job could not choose another home folder there.
+    // Read USERPROFILE explicitly on Windows, where .NET ignores it, so that a test or a job can choose another home folder as with HOME on
+    // Unix.
     private static string CurrentHome()
         => OperatingSystem.IsWindows() && Environment.GetEnvironmentVariable("USERPROFILE") is { } home && Path.IsPathFullyQualified(home)
             ? home

@@ -39,7 +39,7 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
         }
         catch (Exception e) when (e is OperationCanceledException or EtcdSshException { Id: EtcdError.SshConnectionLost })
         {
-            // The host may be hung. A new connection detects that sooner than another command on this connection would.
+            // The host may be hung, so do not reuse this connection. A new connection detects a hung host sooner.
             _isDoubtful = true;
             throw;
         }

@@ -17,8 +17,8 @@ internal sealed class RetryingSshConnector(
     public static readonly TimeSpan MaximumPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
-    // sshd blocks an address for at least 15 seconds (PerSourcePenalties, min), and usually a little longer. Even if jitter halves these
-    // delays, their sum is longer than that.
+    // The retry delays for a blocked client address. Even if jitter halves them, their sum exceeds the time for which sshd usually blocks
+    // an address: a little over 15 seconds (PerSourcePenalties, min).
     private static readonly TimeSpan[] RateLimitDelays = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(20)];
 
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)

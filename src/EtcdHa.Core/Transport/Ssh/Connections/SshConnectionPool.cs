@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Transport.Ssh.Connections;
 /// <param name="keepsIdle">Whether an unused connection stays open for later requests.</param>
 internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
 {
-    // A cancelled command may take 1.5 s to stop, and the total must stay under the 2 seconds allowed for Ctrl+C. A responsive host closes
-    // in milliseconds.
+    // How long to wait for connections to close. Ctrl+C must finish within 2 seconds, and stopping a remote command may already take 1.5 s.
+    // A responsive host closes in milliseconds.
     private static readonly TimeSpan CloseTime = TimeSpan.FromMilliseconds(300);
 
     private readonly object _lock = new();

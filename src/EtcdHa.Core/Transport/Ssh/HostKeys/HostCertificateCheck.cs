@@ -21,7 +21,8 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
     public SshCertificate? Presented { get; private set; }
 
     /// <summary>
-    /// The known_hosts verdict on the certificate's CA. Also Unknown if the certificate has no acceptable signature from that CA.
+    /// Whether known_hosts trusts or revokes the certificate's CA. The status is Unknown if the CA is not listed, or if the certificate has
+    /// no acceptable signature from that CA.
     /// </summary>
     public HostKeyVerdict Ca { get; private set; } = new(HostKeyStatus.Unknown, null);
 

@@ -100,7 +100,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     {
         if (_certificate is { Presented: { } certificate, Problem: null } && certificate.Key.Equals(key))
         {
-            // SSH.NET has verified the certificate's signatures.
+            // The key has a valid host certificate, whose signatures SSH.NET has verified, so no further check is needed.
             return;
         }
 
@@ -119,7 +119,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
                 throw Invalid(bad, _certificate.Problem!);
             }
 
-            // As in OpenSSH, a name that known_hosts cannot store literally is not recorded, so its key is not accepted.
+            // As in OpenSSH, do not accept a new key if the host name has characters that cannot be written to known_hosts.
             string file = target.KnownHostsFiles is [var first, ..] && target.KnownHostsName.IsRecordable ? first : throw Unknown(key);
             verdict = KnownHostsStore.Append(file, target.KnownHostsName, key, target.HashKnownHosts);
         }

@@ -75,7 +75,8 @@ internal static class SshHostKeyScanner
     {
         HostKeyVerdict verdict = knownHosts.Check(target.KnownHostsName, key);
 
-        // A key of an unlisted type is reported as Unknown rather than Changed, even if known_hosts lists a key of another type.
+        // Report a key as Changed only if known_hosts lists a different key of the same type for the host. Otherwise report the key as
+        // Unknown.
         bool concernsKey = verdict.Entry is { } entry && entry.Key.Type == key.Type;
         EtcdSshHostKeyStatus status = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned && verdict.Status != HostKeyStatus.Revoked
             ? key.Fingerprint == target.HostKeyFingerprint ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Unknown

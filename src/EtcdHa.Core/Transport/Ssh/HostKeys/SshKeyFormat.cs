@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// Validates the fields of a public key for each key type. OpenSSH skips a known_hosts line whose key is corrupt or has an unknown type, so
-/// such a line neither trusts a host nor marks its key as changed (sshkey.c, sshkey_read). This class identifies those keys.
+/// Checks whether a public key is well formed and has a known type. OpenSSH skips a known_hosts line with any other key, so such a line
+/// neither trusts a host nor marks the host's key as changed (sshkey.c, sshkey_read).
 /// </summary>
 internal static class SshKeyFormat
 {

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Transport.Ssh.Jump;
 /// </summary>
 internal sealed class SshRoute : IAsyncDisposable
 {
-    // After one side closes, the remaining bytes get this long to be sent.
+    // How long to keep sending the remaining bytes after one side of the connection closes.
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
     private readonly ISshTransport _hop;

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// <summary>The credentials of one login attempt, and a record of which were tried. Disposing of the login zeroes the password.</summary>
 internal sealed class SshLogin : IDisposable
 {
-    // sshd allows 6 attempts by default (sshd_config(5), MaxAuthTries). One attempt is reserved for a password.
+    // The number of login attempts for keys. sshd allows 6 by default (sshd_config(5), MaxAuthTries), and one is reserved for a password.
     private const int UsualTries = 5;
 
     private readonly PrivateKeyAuthenticationMethod? _publicKey;

@@ -57,7 +57,7 @@ internal sealed class SshChannelGuard : IDisposable
     /// <summary>Writes to the command's input. Blocks while the host's window is full. Drops the rest if the channel closes.</summary>
     public void Write(Stream input, ReadOnlyMemory<byte> data)
     {
-        // Wait for the window here, so that SSH.NET never waits for the window while the send lock is held.
+        // Wait for SSH window space here, so that SSH.NET never blocks on a full window while the send lock is held.
         while (TakeWindow(data.Length) is > 0 and int size)
         {
             Send(() => input.Write(data.Span[..size]));

@@ -13,15 +13,15 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// </summary>
 internal sealed class SshNetConnector : ISshConnector
 {
-    // Must fit into the 2 seconds that a cancelled command may take.
+    // How long to wait for an SSH channel to close. The wait must fit into the 2 seconds allowed for Ctrl+C.
     private static readonly TimeSpan ChannelCloseTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SshJumps _jumps;
     private readonly SshKeyRing _ring;
     private readonly SshConnectionLog _log;
 
-    /// <param name="hops">Connects to jump hosts and shares their connections. If null, this connector does so, and closes unused
-    /// connections.</param>
+    /// <param name="hops">Connects to jump hosts and shares their connections. If null, this connector connects to jump hosts itself, and
+    /// closes each such connection once it is unused.</param>
     /// <param name="prompt">Prompts for passphrases, once per key for all hosts; null if prompting is not possible.</param>
     public SshNetConnector(ISshConnector? hops = null, ISshSecretPrompt? prompt = null, SshConnectionLog? log = null)
     {

@@ -27,7 +27,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         Task errorOutput = Blocking.Run(() => Read(command.ExtendedOutputStream, isError: true));
         Task written = Blocking.Run(Write);
 
-        // A lost connection ends the command without a close from the host, and the writer may be waiting for the window.
+        // Stop sending when the command ends. After a lost connection, the input writer could otherwise wait forever for SSH window space.
         Blocking.CleanUpAfter(ended, channel.StopSending);
         _allEnded = Task.WhenAll(ended, output, errorOutput, written);
 

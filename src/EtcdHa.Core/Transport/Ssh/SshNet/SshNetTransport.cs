@@ -16,11 +16,11 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     /// <summary>The maximum number of concurrent commands. A host may allow fewer (sshd_config(5), MaxSessions, 10 by default).</summary>
     public const int MaximumCommands = 8;
 
-    // Retry a refused session even if no other command runs: sshd counts a session until it notices that the process has exited, which can
-    // be shortly after the result arrives.
+    // How often to retry a refused SSH session while no other command is running. A retry can succeed, because sshd may count a finished
+    // command's session for a short time after the result arrives.
     private const int MaximumRefusalsAlone = 8;
 
-    // SSH.NET numbers its channels from 0, so start high enough to avoid collisions.
+    // The first number for channels that EtcdHa opens itself. SSH.NET numbers its channels from 0, so a high number avoids collisions.
     private const uint FirstOwnChannel = 1u << 30;
 
     // Together, these timeouts keep a cancelled command within the 2 seconds allowed for Ctrl+C.

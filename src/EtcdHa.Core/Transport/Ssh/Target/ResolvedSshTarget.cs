@@ -47,7 +47,7 @@ internal sealed record ResolvedSshTarget(
     /// </summary>
     public IReadOnlyList<ResolvedSshTarget> JumpHosts { get; init; } = [];
 
-    /// <summary>The time limit for one command; null to use each step's own limit.</summary>
+    /// <summary>The time limit for one remote command; null to use each script's own time limit.</summary>
     public TimeSpan? CommandTimeout { get; init; }
 
     public EtcdSudoMode SudoMode { get; init; }

@@ -3,7 +3,7 @@ namespace EtcdHa.Core.Transport.Ssh.Target;
 /// <summary>Tracks the hosts in a chain of jump hosts, to detect loops and overlong chains.</summary>
 internal sealed class SshJumpPath(params string[] hosts)
 {
-    // The limit is far above any real chain. Each hop costs a connection.
+    // The maximum length of a chain of jump hosts, far above any real chain. Each jump host needs its own connection.
     private const int MaximumHosts = 16;
 
     /// <summary>Appends a host to the path.</summary>

@@ -3,7 +3,8 @@ using System.Security;
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
-/// The secrets that were passed to a command, for targets without their own secrets. Jump hosts get the passphrase, but never a password.
+/// The secrets that were passed to a cmdlet, for SSH hosts without their own secrets. The key passphrase is also used for jump hosts, but
+/// the passwords are not.
 /// </summary>
 /// <param name="UserName">The user whom the password belongs to. This is the login name wherever the password is used.</param>
 /// <param name="SudoPassword">The sudo password; null to use the login password.</param>

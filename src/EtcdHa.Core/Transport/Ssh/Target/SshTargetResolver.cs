@@ -39,7 +39,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private ResolvedSshTarget Resolve(EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, object subject, SshJumpPath path)
     {
-        // A password belongs to one user. The command's password is used with the command's user name, never with the target's user name.
+        // If the password comes from the cmdlet's parameters, use the user name given with that password instead of the host's configured
+        // user.
         bool isGivenUser = own.Password is null && given.Password is not null;
         string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;
@@ -83,7 +84,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
         return target with { JumpHosts = JumpHosts(hops ?? config.JumpHosts ?? [], own, shared, forHops, path.Append(target, subject)) };
     }
 
-    // As in ssh, only the first hop may have its own jump hosts, because each later hop is reached through the previous hop.
+    // As in ssh, only the first jump host may have its own jump hosts, because each later jump host is reached through the previous one.
     private List<ResolvedSshTarget> JumpHosts(
         IReadOnlyList<EtcdSshTarget> hops, EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, SshJumpPath path)
     {
