@@ -68,22 +68,22 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
     /// <summary>
     /// Returns the earliest expiry time of the CA and the members' peer certificates. The health check covers the server certificates.
     /// </summary>
-    /// <param name="patience">Limits the wait. Certificates that were not received before cancellation are ignored.</param>
-    public async Task<DateTimeOffset?> EarliestCertificateExpiryAsync(EtcdTopology topology, CancellationToken patience)
+    /// <param name="cancellationToken">Limits the wait. Certificates that were not received before cancellation are ignored.</param>
+    public async Task<DateTimeOffset?> EarliestCertificateExpiryAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
-        EtcdAccess access = await AccessAsync(topology, patience);
+        EtcdAccess access = await AccessAsync(topology, cancellationToken);
         DateTimeOffset?[] peers = await Task.WhenAll(
-            topology.Members.Select(member => probe.PeerCertificateNotAfterAsync(topology, member, access, patience)));
+            topology.Members.Select(member => probe.PeerCertificateNotAfterAsync(topology, member, access, cancellationToken)));
         return peers.Append(access.Credentials.Trust.Min(ca => ca.NotAfter.ToUniversalTime())).Min();
     }
 
     /// <summary>Returns the members that were started with <c>--force-new-cluster</c>. This check does not log in to any host.</summary>
-    /// <param name="patience">Limits the wait. Members that have not answered before cancellation are ignored.</param>
-    public async Task<IReadOnlyList<EtcdMember>> ForcingNewClusterAsync(EtcdTopology topology, CancellationToken patience)
+    /// <param name="cancellationToken">Limits the wait. Members that have not answered before cancellation are ignored.</param>
+    public async Task<IReadOnlyList<EtcdMember>> ForcingNewClusterAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
-        EtcdAccess access = await AccessAsync(topology, patience);
+        EtcdAccess access = await AccessAsync(topology, cancellationToken);
         IReadOnlyList<string>[] arguments =
-            await Task.WhenAll(topology.Members.Select(member => probe.ArgumentsAsync(topology, member, access, patience)));
+            await Task.WhenAll(topology.Members.Select(member => probe.ArgumentsAsync(topology, member, access, cancellationToken)));
         return [.. topology.Members.Where((_, i) => EtcdCommandLine.ForcesNewClusterIn(arguments[i]))];
     }
 

@@ -20,7 +20,7 @@ internal sealed class HostFailures
 
     public int Count => _errors.Count;
 
-    public bool Has(EtcdMember member) => _errors.ContainsKey(member.Name);
+    public bool Contains(EtcdMember member) => _errors.ContainsKey(member.Name);
 
     /// <summary>Returns the error messages of all failed hosts; empty if no host failed.</summary>
     public override string ToString()

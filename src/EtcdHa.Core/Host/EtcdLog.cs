@@ -57,18 +57,18 @@ internal static partial class EtcdLog
             Cri().IsMatch(line) ? line.Split(' ', 2)[0] : Json(line)?.GetValueOrDefault("time"), CultureInfo.InvariantCulture,
             out DateTimeOffset written) && written >= time);
 
-    /// <summary>Returns the log messages that explain why etcd exited. Has no side effects.</summary>
+    /// <summary>Returns the log messages that explain why etcd exited.</summary>
     /// <param name="lines">The log's lines, oldest first.</param>
     /// <param name="isRunning">Whether etcd is running. If it is, only error messages are returned.</param>
     /// <returns>At most two lines, joined by <c>"; "</c>; empty when there are none.</returns>
     public static string LastErrors(IEnumerable<string> lines, bool isRunning)
     {
-        (Level Level, string Text)[] said = [.. lines.Select(l => Parse(Unwrap(l))).Where(l => l.Text.Length > 0)];
-        Level worst = said.Length == 0 ? Level.Other : said.Max(l => l.Level);
-        string? flagError = said.Select(l => l.Text).FirstOrDefault(text => FlagError().IsMatch(text));
+        (Level Level, string Text)[] messages = [.. lines.Select(l => Parse(Unwrap(l))).Where(l => l.Text.Length > 0)];
+        Level worst = messages.Length == 0 ? Level.Other : messages.Max(l => l.Level);
+        string? flagError = messages.Select(l => l.Text).FirstOrDefault(text => FlagError().IsMatch(text));
         return worst == Level.Other && isRunning ? ""
             : worst == Level.Other && flagError is not null ? flagError
-            : RemoteText.LastDistinct(said.Where(l => l.Level == worst).Select(l => l.Text), worst == Level.Other ? 1 : MaximumLines);
+            : RemoteText.LastDistinct(messages.Where(l => l.Level == worst).Select(l => l.Text), worst == Level.Other ? 1 : MaximumLines);
     }
 
     private static string Unwrap(string line)

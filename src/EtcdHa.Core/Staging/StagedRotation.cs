@@ -107,7 +107,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>: the old or the new CA is missing; nothing was
     /// written.</exception>
-    public void Enter(EtcdCaRotationPhase pass, EtcdTopology topology)
+    public void Enter(EtcdCaRotationPhase phase, EtcdTopology topology)
     {
         if (Names.FirstOrDefault(name => Certificate(name).Length == 0) is { } missing)
         {
@@ -115,18 +115,18 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
 
         AdoptCaKey();
-        if (pass == EtcdCaRotationPhase.RemoveOldCa && !isRollback)
+        if (phase == EtcdCaRotationPhase.RemoveOldCa && !isRollback)
         {
             _files.WriteText(folder.CaPath(Old, Dropped), "CA rotation: removal of the old CA from the hosts has started.\n");
         }
 
-        string trusted = pass switch
+        string trusted = phase switch
         {
             EtcdCaRotationPhase.TrustBoth => OutgoingPem + TargetPem,
             EtcdCaRotationPhase.Reissue => TargetPem + OutgoingPem,
             _ => TargetPem,
         };
-        Copy(folder.CaPath(pass == EtcdCaRotationPhase.TrustBoth ? _names.Leaving : _names.Coming, ".key"), folder.CaKeyPath);
+        Copy(folder.CaPath(phase == EtcdCaRotationPhase.TrustBoth ? _names.Leaving : _names.Coming, ".key"), folder.CaKeyPath);
         _files.WriteText(folder.CaCertificatePath, trusted);
         IEnumerable<string> copies = topology.Members.Select(m => folder.CertificatePath(m, KubeadmCertificates.CaName));
         foreach (string copy in copies.Where(_files.Exists))

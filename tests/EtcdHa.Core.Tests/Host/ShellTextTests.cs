@@ -23,7 +23,7 @@ public sealed partial class ShellTextTests
         { "units", StatScript.Script([], [Hostile]) },
         { "files", MemberFilesInspection.Query(Hostile, [Hostile + ".crt", Hostile + ".key"], new Dictionary<string, StagedKey>()).Script },
         { "restart", UnitRestart.Script(Hostile, isEnabled: false, isVerifiedLater: false) },
-        { "wait", UnitRestart.WaitScript(Hostile, TimeSpan.FromSeconds(5), new("host", $"since|{Hostile}\nproof|{Hostile}")) },
+        { "wait", UnitRestart.WaitScript(Hostile, TimeSpan.FromSeconds(5), new("host", $"since|{Hostile}\nwait_for|{Hostile}")) },
         { "placement", HostPlacement.Script(Changes(), State(), "0123456789ABCDEF").Script },
         { "data directory", DataDirectoryState.Query(Samples.Page() with { DataDirectory = Hostile }, Samples.Page().Members[0]).Script },
         { "etcds", EtcdProcess.Query(Samples.Page() with { DataDirectory = Hostile }).Script },

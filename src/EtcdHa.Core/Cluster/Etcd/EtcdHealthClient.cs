@@ -148,7 +148,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     private async Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout, EtcdError errorId, string what,
-        Func<EtcdConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+        Func<EtcdConnection, CancellationToken, Task<T>> query, CancellationToken cancellationToken)
     {
         TimeSpan timeout = commandTimeout ?? DefaultCommandTimeout;
         using CancellationTokenSource deadline = Deadline(timeout, cancellationToken);
@@ -158,7 +158,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         try
         {
             using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
-            return await ask(connection, limit.Token);
+            return await query(connection, limit.Token);
         }
         catch (EtcdConnectionException error)
         {
@@ -282,9 +282,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     private static async Task<string?> RefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(limit);
-        patience.CancelAfter(RefusalTimeout);
-        return await EtcdConnection.FindRefusalAsync(endpoint, credentials, patience.Token);
+        using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(limit);
+        attemptLimit.CancelAfter(RefusalTimeout);
+        return await EtcdConnection.FindRefusalAsync(endpoint, credentials, attemptLimit.Token);
     }
 
     // Only transport errors have a DebugException. Errors that the server returns have none.

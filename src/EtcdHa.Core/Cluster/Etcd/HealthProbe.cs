@@ -103,10 +103,10 @@ internal sealed class HealthProbe(
     /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task ChangeMembersAsync(
-        EtcdTopology topology, EtcdMember speaker, MemberChange change, EtcdAccess access, CancellationToken cancellationToken)
+        EtcdTopology topology, EtcdMember member, MemberChange change, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
             topology,
-            speaker,
+            member,
             async endpoint =>
             {
                 await client.ChangeMembersAsync(endpoint, access.Credentials, change, access.Timeout, cancellationToken);
@@ -149,10 +149,10 @@ internal sealed class HealthProbe(
 
     /// <summary>
     /// Returns the expiry time of the certificate on a member's peer port; null if the member presents no certificate before
-    /// <paramref name="patience"/> is canceled.
+    /// <paramref name="cancellationToken"/> is canceled.
     /// </summary>
     public async Task<DateTimeOffset?> PeerCertificateNotAfterAsync(
-        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken patience)
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
     {
         try
         {
@@ -160,8 +160,8 @@ internal sealed class HealthProbe(
                 topology,
                 member,
                 endpoint => ServedCertificate.ReadAsync(
-                    new EtcdEndpoint(new Uri(member.PeerUrl(topology)), endpoint.Dial), access.Credentials.Certificate, patience),
-                patience);
+                    new EtcdEndpoint(new Uri(member.PeerUrl(topology)), endpoint.Dial), access.Credentials.Certificate, cancellationToken),
+                cancellationToken);
             using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
             return certificate.NotAfter.ToUniversalTime();
         }
@@ -173,12 +173,12 @@ internal sealed class HealthProbe(
 
     /// <summary>Returns a member's command-line arguments; empty if the member does not report them in time.</summary>
     public async Task<IReadOnlyList<string>> ArgumentsAsync(
-        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken patience)
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
     {
         try
         {
             return await CallAsync(
-                topology, member, endpoint => EtcdConnection.ArgumentsAsync(endpoint, access.Credentials, patience), patience);
+                topology, member, endpoint => EtcdConnection.ArgumentsAsync(endpoint, access.Credentials, cancellationToken), cancellationToken);
         }
         catch (Exception e) when (e is EtcdConnectionException or EtcdSshException or OperationCanceledException)
         {

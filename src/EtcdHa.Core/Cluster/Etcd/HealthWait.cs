@@ -11,13 +11,13 @@ internal static class HealthWait
     /// <param name="waiting">Called after each unsuccessful check, with the results and the elapsed time.</param>
     /// <returns>The first results that all satisfy the condition, or the last results on timeout.</returns>
     public static async Task<IReadOnlyList<EtcdEndpointHealth>> UntilAsync(
-        Func<Task<IReadOnlyList<EtcdEndpointHealth>>> ask, Func<EtcdEndpointHealth, bool> isEnough, TimeSpan limit,
+        Func<Task<IReadOnlyList<EtcdEndpointHealth>>> query, Func<EtcdEndpointHealth, bool> isEnough, TimeSpan limit,
         Func<IReadOnlyList<EtcdEndpointHealth>, TimeSpan, Task> waiting, TimeProvider clock, CancellationToken cancellationToken)
     {
         var poll = new Poll(clock, limit, TimeSpan.FromMilliseconds(LongestPause));
         while (true)
         {
-            IReadOnlyList<EtcdEndpointHealth> rows = await ask();
+            IReadOnlyList<EtcdEndpointHealth> rows = await query();
             TimeSpan waited = poll.Elapsed;
             if (rows.All(isEnough) || poll.IsExpired)
             {

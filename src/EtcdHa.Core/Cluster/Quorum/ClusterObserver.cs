@@ -29,23 +29,23 @@ internal sealed class ClusterObserver(
     /// <summary>Records a requested leadership transfer, so that the resulting new term does not restart the stability period.</summary>
     public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
 
-    /// <param name="disturbed">The members whose hosts are always inspected. Other hosts are inspected only if a member does not respond
+    /// <param name="disrupted">The members whose hosts are always inspected. Other hosts are inspected only if a member does not respond
     /// promptly.</param>
-    public async Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> disturbed, CancellationToken cancellationToken)
+    public async Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> disrupted, CancellationToken cancellationToken)
     {
         long at = clock.GetTimestamp();
         var seen = new ConcurrentDictionary<string, HostEtcd>(StringComparer.Ordinal);
-        Task early = ObserveHostAsync(disturbed, seen, cancellationToken);
-        Task<IReadOnlyList<EtcdEndpointHealth>> asking = health.CheckAsync(topology, cancellationToken);
-        IEnumerable<EtcdMember> others = topology.Members.Except(disturbed);
-        if (await Task.WhenAny(asking, Task.Delay(PromptResponseTime, clock, cancellationToken)) == asking)
+        Task early = ObserveHostAsync(disrupted, seen, cancellationToken);
+        Task<IReadOnlyList<EtcdEndpointHealth>> healthCheck = health.CheckAsync(topology, cancellationToken);
+        IEnumerable<EtcdMember> others = topology.Members.Except(disrupted);
+        if (await Task.WhenAny(healthCheck, Task.Delay(PromptResponseTime, clock, cancellationToken)) == healthCheck)
         {
-            IReadOnlyList<EtcdEndpointHealth> answers = await asking;
+            IReadOnlyList<EtcdEndpointHealth> answers = await healthCheck;
             others = others.Where(m => answers.First(r => r.Member == m).MemberId is null);
         }
 
         await Task.WhenAll(early, ObserveHostAsync(others, seen, cancellationToken));
-        IReadOnlyList<EtcdEndpointHealth> rows = await asking;
+        IReadOnlyList<EtcdEndpointHealth> rows = await healthCheck;
 
         // If the members belong to several clusters, use the cluster with the most members.
         string? clusterId = rows.Where(r => r.HasQuorum == true).GroupBy(r => r.ClusterId).MaxBy(g => g.Count())?.Key;

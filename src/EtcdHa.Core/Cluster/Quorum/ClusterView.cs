@@ -39,9 +39,9 @@ internal sealed record ClusterView
         && Quorum.Topology.Members.All(IsDown);
 
     /// <summary>Checks whether the quorum has been lost for longer than an election or a brief overload would explain.</summary>
-    /// <param name="steady">How long the quorum must have been lost. Six times this period applies if enough etcd processes are
+    /// <param name="stabilityPeriod">How long the quorum must have been lost. Six times this period applies if enough etcd processes are
     /// running.</param>
-    public bool IsQuorumLost(TimeSpan steady) => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? steady : 6 * steady);
+    public bool IsQuorumLost(TimeSpan stabilityPeriod) => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
 
     /// <summary>Whether so many voters are known to be down that a quorum is impossible.</summary>
     public bool TooFewRun => Quorum.Members.Count(m => !m.IsLearner && !IsDown(m.Member)) < Quorum.Quorum;
@@ -76,7 +76,7 @@ internal sealed record ClusterView
         {
             Members =
             [
-                .. Quorum.Members.Select(m => members.Any(fixedByInstall => fixedByInstall.Name == m.Member?.Name)
+                .. Quorum.Members.Select(m => members.Any(repaired => repaired.Name == m.Member?.Name)
                     ? m with { ServingState = EtcdServingState.Serving } : m),
             ],
         },

@@ -145,14 +145,14 @@ internal static class DataComparison
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];
-        uint? valid = hashes.Length == 1 ? hashes[0] : hashes.FirstOrDefault(hash => rows.Count(r => r.Hash == hash) > rows.Length / 2);
+        uint? majorityHash = hashes.Length == 1 ? hashes[0] : hashes.FirstOrDefault(hash => rows.Count(r => r.Hash == hash) > rows.Length / 2);
         return
         [
             .. rows.Select(r => r with
             {
                 State = r.Hash is null ? EtcdDataState.Unknown
-                    : valid is null ? EtcdDataState.NoMajority
-                    : r.Hash == valid ? EtcdDataState.Consistent
+                    : majorityHash is null ? EtcdDataState.NoMajority
+                    : r.Hash == majorityHash ? EtcdDataState.Consistent
                     : EtcdDataState.Inconsistent,
             }),
         ];

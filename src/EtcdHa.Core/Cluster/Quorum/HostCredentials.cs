@@ -32,11 +32,11 @@ internal static class HostCredentials
         }
 
         using var found = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        List<Task<EtcdClientCredentials?>> requested = [.. topology.Members.Select(m => TryReadAsync(m, found.Token))];
-        while (requested.Count > 0)
+        List<Task<EtcdClientCredentials?>> reads = [.. topology.Members.Select(m => TryReadAsync(m, found.Token))];
+        while (reads.Count > 0)
         {
-            Task<EtcdClientCredentials?> answered = await Task.WhenAny(requested);
-            requested.Remove(answered);
+            Task<EtcdClientCredentials?> answered = await Task.WhenAny(reads);
+            reads.Remove(answered);
             if (await answered is { } credentials)
             {
                 await found.CancelAsync();

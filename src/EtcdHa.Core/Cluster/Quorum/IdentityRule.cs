@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// <summary>
 /// Detects manifest changes that would change the identity of an existing member. With a different data directory, peer URL or initial
 /// cluster, etcd would start as a new, empty member, or as a member that the cluster does not know. A name that may belong to another
-/// member also counts as an identity change. Has no side effects.
+/// member also counts as an identity change.
 /// </summary>
 internal static class IdentityRule
 {

@@ -23,7 +23,7 @@ internal static class LeaderMove
             throw new EtcdClusterException(EtcdError.LeaderTransferFailed, topology, "there is no leader") { Subject = topology };
         }
 
-        EtcdMember speaker = leader.Member ?? MemberAt(leader.Name, new EtcdEndpoint(new Uri(leader.Health!.Endpoint)));
+        EtcdMember leaderMember = leader.Member ?? MemberAt(leader.Name, new EtcdEndpoint(new Uri(leader.Health!.Endpoint)));
         IEnumerable<EtcdQuorumMember> targets = view.Quorum.Members
             .Where(m => m is { IsLearner: false, IsLeader: false, ServingState: EtcdServingState.Serving, Id: not null })
             .Where(m => (to is null || m.Name == to) && !without.Any(w => w.Name == m.Member?.Name))
@@ -34,7 +34,7 @@ internal static class LeaderMove
             try
             {
                 verbose($"Transferring leadership from {leader.Name} to {target.Name}");
-                await health.MoveLeaderAsync(topology, speaker, target.Id!, cancellationToken);
+                await health.MoveLeaderAsync(topology, leaderMember, target.Id!, cancellationToken);
                 return target.Id!;
             }
             catch (EtcdClusterException e)
@@ -44,7 +44,7 @@ internal static class LeaderMove
         }
 
         string none = to is null ? "no other member can become leader" : $"{to} is not a healthy voter";
-        throw last ?? new EtcdClusterException(EtcdError.LeaderTransferFailed, leader.Name, none) { Subject = speaker };
+        throw last ?? new EtcdClusterException(EtcdError.LeaderTransferFailed, leader.Name, none) { Subject = leaderMember };
     }
 
     // A leader that is not in the topology is contacted at the endpoint where it responded.

@@ -98,7 +98,7 @@ internal static class MemberRestart
         string check = V2StoreCheck.Run(tool, manifest, topology.DataDirectory, MemberSteps.WalDirectory(topology, permit.Member));
         RemoteOutput answer = await RunStopScriptAsync(
             session, topology, permit.Member, "check for etcd v2 data", stop + check, cancellationToken, V2StoreCheck.Time);
-        return answer.Answer.Value("untold");
+        return answer.Answer.Value("check-failed");
     }
 
     /// <summary>Runs a script built with <see cref="MoveAsideScript.Stop"/>, and turns its exit code into an error.</summary>

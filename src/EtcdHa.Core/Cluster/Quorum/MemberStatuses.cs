@@ -26,9 +26,9 @@ internal static class MemberStatuses
         ];
         return await Task.WhenAll(all.Select(async one =>
         {
-            bool mayTell = one.Member is not null && view.Hosts.TryGetValue(one.Member.Name, out HostEtcd? host) && host.Stopped is null
+            bool shouldReadLog = one.Member is not null && view.Hosts.TryGetValue(one.Member.Name, out HostEtcd? host) && host.Stopped is null
                 && !(one.Entry is { } entry && ClusterView.IsHealthy(entry));
-            string log = mayTell ? await reasons.LogAsync(cluster.Topology, one.Member!, cancellationToken) : "";
+            string log = shouldReadLog ? await reasons.LogAsync(cluster.Topology, one.Member!, cancellationToken) : "";
             return Of(view, one.Member, one.Entry, log) with
             {
                 StagingPath = stagingPath,
@@ -37,7 +37,7 @@ internal static class MemberStatuses
         }));
     }
 
-    /// <summary>Returns the status of one member. Has no side effects.</summary>
+    /// <summary>Returns the status of one member.</summary>
     /// <param name="member">The topology member; null if the member is not in the topology.</param>
     /// <param name="entry">The cluster member; null if the member is not in the cluster.</param>
     /// <param name="log">The last message of the member's etcd log; empty if unknown.</param>

@@ -6,7 +6,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Checks whether a member's next start is safe. Each check returns the error, or null if the start is safe, and has no side effects. No
+/// Checks whether a member's next start is safe. Each check returns the error, or null if the start is safe. No
 /// cmdlet switch overrides these errors.
 /// </summary>
 internal static class NextStartRule

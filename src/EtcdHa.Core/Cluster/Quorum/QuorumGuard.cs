@@ -275,10 +275,10 @@ internal sealed class QuorumGuard(
     /// changed.</exception>
     /// <exception cref="EtcdHostException"><c>HostCaInUse</c>, and the errors of <see cref="RestartRule"/> and
     /// <see cref="NextStartRule"/>; nothing was changed.</exception>
-    public async Task<DisruptionPermit> BeginDisruptionAsync(DisruptionPermit requested, CancellationToken cancellationToken)
+    public async Task<DisruptionPermit> BeginDisruptionAsync(DisruptionPermit pending, CancellationToken cancellationToken)
     {
-        EtcdMember member = requested.Member;
-        if (requested.KeepsManifest && NextStartRule.Refusal(hosts.NameOf(member), topology, member, requested.Before) is { } danger)
+        EtcdMember member = pending.Member;
+        if (pending.KeepsManifest && NextStartRule.Refusal(hosts.NameOf(member), topology, member, pending.Before) is { } danger)
         {
             throw danger;
         }
@@ -288,30 +288,30 @@ internal sealed class QuorumGuard(
             throw new DisruptionDeferredException();
         }
 
-        if (requested.Change.Step.Effect == StepEffect.RestartsEtcd && _lost is null && !settings.MayLoseQuorum)
+        if (pending.Change.Step.Effect == StepEffect.RestartsEtcd && _lost is null && !settings.MayLoseQuorum)
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             await PeerCertificate.RequireValidAsync(session, topology, member, clock.GetUtcNow(), cancellationToken);
         }
 
-        bool needsKubelet = requested.Change.Step.Effect != StepEffect.RestartsKubelet;
+        bool needsKubelet = pending.Change.Step.Effect != StepEffect.RestartsKubelet;
         var restart = new Disruption(EtcdQuorumStep.Restart, member) { NeedsKubelet = needsKubelet };
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
         // A member that accepts this CA's clients already runs with this CA. Only its CA file is wrong, so replacing the file is safe.
-        if (requested.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
+        if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
-            throw new EtcdHostException(EtcdError.HostCaInUse, hosts.NameOf(member), requested.Change.Path) { Subject = member };
+            throw new EtcdHostException(EtcdError.HostCaInUse, hosts.NameOf(member), pending.Change.Path) { Subject = member };
         }
 
-        string? manifest = requested.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
+        string? manifest = pending.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
             ? Encoding.UTF8.GetString(file.Content.Span) : null;
         EtcdHostException? refusal = manifest is null ? null
-            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, requested.Before, view)
-                ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, requested.Before);
-        return refusal is null ? requested with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
+            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, pending.Before, view)
+                ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, pending.Before);
+        return refusal is null ? pending with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
     }
 
     /// <summary>
@@ -357,11 +357,11 @@ internal sealed class QuorumGuard(
                 await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Restart, member), cancellationToken);
             }
 
-            string? unknown = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
+            string? checkFailure = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
                 : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
-            if (unknown is not null)
+            if (checkFailure is not null)
             {
-                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {unknown}. If etcd v2 clients "
+                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {checkFailure}. If etcd v2 clients "
                     + "ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
             }
         }
@@ -428,22 +428,22 @@ internal sealed class QuorumGuard(
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     public async Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
-        TimeSpan steady = permit.CanBecomeHealthy ? TimeSpan.Zero : settings.StabilityPeriod;
+        TimeSpan stabilityPeriod = permit.CanBecomeHealthy ? TimeSpan.Zero : settings.StabilityPeriod;
         (EtcdProcess? Process, long Since) seen = (null, 0);
-        Poll poll = StartPoll(settings.HealthTimeout + steady);
+        Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);
         while (true)
         {
             EtcdProcess? now = (await ObserveHostAsync(permit.Member, cancellationToken)).Own is [{ } own, ..] ? own : null;
             seen = now is not null && seen.Process?.IsSame(now) == true ? seen : (now, clock.GetTimestamp());
-            if (now is not null && clock.GetElapsedTime(seen.Since) >= steady)
+            if (now is not null && clock.GetElapsedTime(seen.Since) >= stabilityPeriod)
             {
                 return now;
             }
 
             if (poll.IsExpired)
             {
-                string said = await _reasons.LogAsync(topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
-                throw RestartTimedOut(permit.Member, settings.HealthTimeout, said.Length > 0 ? said : "the etcd process does not stay running");
+                string logErrors = await _reasons.LogAsync(topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
+                throw RestartTimedOut(permit.Member, settings.HealthTimeout, logErrors.Length > 0 ? logErrors : "the etcd process does not stay running");
             }
 
             await BackOff.PollAsync(permit.Member, cancellationToken);
@@ -594,9 +594,9 @@ internal sealed class QuorumGuard(
         {
             if (poll.IsExpired)
             {
-                string said = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
+                string logErrors = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
                 string why = now.Own.Count > 0 ? "the kubelet did not restart etcd"
-                    : said.Length > 0 ? said : "the kubelet did not start etcd";
+                    : logErrors.Length > 0 ? logErrors : "the kubelet did not start etcd";
                 throw RestartTimedOut(member, settings.RestartTimeout, why);
             }
 
@@ -616,10 +616,10 @@ internal sealed class QuorumGuard(
     private async Task<ClusterView> WaitUntilHealthyAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
-        TimeSpan steady = isOldManifest ? TimeSpan.Zero : settings.StabilityPeriod;
+        TimeSpan stabilityPeriod = isOldManifest ? TimeSpan.Zero : settings.StabilityPeriod;
         HashSet<string> served =
             [.. before.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Name)];
-        Poll poll = StartPoll(settings.HealthTimeout + steady);
+        Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);
         while (true)
         {
             ClusterView now = await _observer.ObserveAsync([], cancellationToken);
@@ -636,7 +636,7 @@ internal sealed class QuorumGuard(
                 throw RestartTimedOut(member, poll.Elapsed, why);
             }
 
-            if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.StableFor >= steady)
+            if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.StableFor >= stabilityPeriod)
             {
                 return now;
             }

@@ -20,7 +20,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
     : IChangeHook
 {
     private readonly HostQuery<HostEtcd> _etcd = HostEtcd.Query(target.Topology, target.Member);
-    private DisruptionPermit? _passage;
+    private DisruptionPermit? _permit;
     private HostEtcd? _seen;
 
     /// <summary>Whether a manifest was installed for a member that was not running and already has data.</summary>
@@ -47,14 +47,14 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
                 && host is { MayRun: false, IsKubeletRunning: true, DataIds: not null };
             if (change.Step.Effect == StepEffect.RestartsEtcd ? host.MayRun : host.Own.Count > 0)
             {
-                _passage = quorumGuard is null
+                _permit = quorumGuard is null
                     ? throw new DisruptionDeferredException()
                     : await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(target.Member, host, change), cancellationToken);
-                await quorumGuard.CheckV2StoreAsync(_passage, cancellationToken);
+                await quorumGuard.CheckV2StoreAsync(_permit, cancellationToken);
             }
         }
 
-        if (_passage is null && changes.Any(c => c.Step is MoveAsideStep or { Effect: StepEffect.RestartsEtcd }))
+        if (_permit is null && changes.Any(c => c.Step is MoveAsideStep or { Effect: StepEffect.RestartsEtcd }))
         {
             Require(NextStartRule.WithNewManifest);
         }
@@ -64,9 +64,9 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public async Task EndedAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        if (_passage is { } permit)
+        if (_permit is { } permit)
         {
-            _passage = null;
+            _permit = null;
             await quorumGuard!.WaitForRecoveryAsync(permit, cancellationToken);
         }
 

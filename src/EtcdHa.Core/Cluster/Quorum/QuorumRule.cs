@@ -4,7 +4,7 @@ using static EtcdHa.EtcdQuorumReason;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Decides whether a disruption of a running cluster is safe. Unknown state counts as unsafe. Has no side effects.</summary>
+/// <summary>Decides whether a disruption of a running cluster is safe. Unknown state counts as unsafe.</summary>
 /// <remarks>The arithmetic is etcd's own for membership changes (server/etcdserver: mayAddMember, mayRemoveMember).</remarks>
 internal static class QuorumRule
 {
@@ -16,11 +16,11 @@ internal static class QuorumRule
     private const string UnreachableRemedy = "Make the members reachable on their client port or over SSH, or pass the cluster's staging folder "
         + "with -StagingPath. Then run the command again. The quorum may depend on a member that cannot be queried.";
 
-    /// <param name="steady">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
-    public static EtcdQuorumDecision Decide(Disruption disruption, ClusterView view, TimeSpan? steady = null)
+    /// <param name="stabilityPeriod">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
+    public static EtcdQuorumDecision Decide(Disruption disruption, ClusterView view, TimeSpan? stabilityPeriod = null)
     {
         Numbers numbers = Count(disruption, view);
-        Evaluation evaluation = Evaluate(disruption, view, numbers, steady ?? StabilityPeriod);
+        Evaluation evaluation = Evaluate(disruption, view, numbers, stabilityPeriod ?? StabilityPeriod);
         return new EtcdQuorumDecision
         {
             Topology = view.Quorum.Topology,
@@ -30,7 +30,7 @@ internal static class QuorumRule
             Reason = evaluation.Reason,
             Voters = view.Quorum.Voters,
             Serving = view.Quorum.Serving,
-            Remaining = numbers.Staying,
+            Remaining = numbers.Remaining,
             Quorum = numbers.Quorum,
             Text = evaluation.Text,
             Remedy = evaluation.Remedy,
@@ -48,23 +48,23 @@ internal static class QuorumRule
             && Decide(new Disruption(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
 
     // The first matching condition decides.
-    private static Evaluation Evaluate(Disruption disruption, ClusterView view, Numbers numbers, TimeSpan steady)
+    private static Evaluation Evaluate(Disruption disruption, ClusterView view, Numbers numbers, TimeSpan stabilityPeriod)
     {
         EtcdQuorum cluster = view.Quorum;
         EtcdQuorumMember[] missing =
             [.. cluster.Members.Where(m => !ClusterView.IsHealthy(m) && (!m.IsLearner || disruption.Step == EtcdQuorumStep.Promote))];
         string why = string.Join("; ", missing.Select(m => $"{m.Name}: {m.Reason}"));
-        string bringUp = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first"
+        string recoverRemedy = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first"
             + (disruption.Step == EtcdQuorumStep.Add ? ", or remove it (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
-        bool isTooFew = numbers.Staying < numbers.Quorum;
+        bool isTooFew = numbers.Remaining < numbers.Quorum;
         return disruption.Step == EtcdQuorumStep.Defragment && cluster.HasQuorum != true
-                ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", bringUp)
+                ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
             : view.IsNothingRunning ? Allow(ClusterNotRunning, "etcd is not running on any host")
             : OfHosts(disruption, view) is { } host ? host
-            : view.IsQuorumLost(steady)
+            : view.IsQuorumLost(stabilityPeriod)
                 ? Allow(QuorumAlreadyLost, $"{numbers}; the quorum is already lost, so this step cannot reduce availability")
             : cluster.HasQuorum == false
-                ? Wait(NotStable, $"{numbers}; the cluster is not responding, possibly only temporarily", bringUp)
+                ? Wait(NotStable, $"{numbers}; the cluster is not responding, possibly only temporarily", recoverRemedy)
             : !cluster.IsMemberListKnown ? Wait(MembersUnknown, $"no member returned the member list ({why})", UnreachableRemedy)
             : disruption.MakesUnavailable && disruption.Members.All(m => view.Find(m) is not { IsLearner: false })
                 ? Allow(NonVotingMember, $"{disruption.Names} is not a voter")
@@ -75,14 +75,14 @@ internal static class QuorumRule
             : isTooFew && missing.Length == 0
                 ? Deny(TooFewHealthyMembers, $"{numbers}", "To accept the outage, for example in a single-member cluster, use -AllowQuorumLoss.")
             : isTooFew && cluster.Unknown > 0 ? Wait(StateUnknown, $"{numbers}: {why}", UnreachableRemedy)
-            : isTooFew ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", bringUp)
+            : isTooFew ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
             : view.Leader is null
                 ? Wait(NoStableLeader, "the members do not agree on a leader",
                     "Run Test-EtcdClusterHealth. Frequent leader changes indicate a slow disk or network.")
-            : view.StableFor < steady
+            : view.StableFor < stabilityPeriod
                 ? Wait(NotStable, string.Create(
                     CultureInfo.InvariantCulture,
-                    $"the cluster has been stable for {view.StableFor.TotalSeconds:0} s of the required {steady.TotalSeconds:0} s"), "")
+                    $"the cluster has been stable for {view.StableFor.TotalSeconds:0} s of the required {stabilityPeriod.TotalSeconds:0} s"), "")
             : Allow(EnoughHealthyMembers, $"{numbers}");
     }
 
@@ -120,24 +120,24 @@ internal static class QuorumRule
         EtcdQuorum cluster = view.Quorum;
         int voters = cluster.Voters;
         EtcdQuorumMember[] touched = [.. disruption.In(view).Where(m => !m.IsLearner)];
-        int staying = cluster.Serving - touched.Count(m => m.ServingState == EtcdServingState.Serving);
+        int remaining = cluster.Serving - touched.Count(m => m.ServingState == EtcdServingState.Serving);
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
         return disruption.Step switch
         {
             // A voter that was added but has not started raises the quorum without being healthy. As an exception, etcd allows adding a
             // second member to a single-member cluster.
             EtcdQuorumStep.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
-            EtcdQuorumStep.Remove => new(disruption, staying, Math.Max(1, voters - touched.Length)),
+            EtcdQuorumStep.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 
             // A promoted learner raises the quorum even if it is down.
             EtcdQuorumStep.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.IsHealthy), voters + learners.Length),
-            _ => new(disruption, staying, voters),
+            _ => new(disruption, remaining, voters),
         };
     }
 
     private sealed record Evaluation(EtcdQuorumVerdict Verdict, EtcdQuorumReason Reason, string Text, string Remedy);
 
-    private readonly record struct Numbers(Disruption Disruption, int Staying, int Voters)
+    private readonly record struct Numbers(Disruption Disruption, int Remaining, int Voters)
     {
         private bool NeedsAllOthers => Disruption.Step == EtcdQuorumStep.Defragment && Voters > 2;
 
@@ -155,7 +155,7 @@ internal static class QuorumRule
                 _ => "once a member is added",
             };
             string needed = NeedsAllOthers ? "needed" : "quorum";
-            return string.Create(CultureInfo.InvariantCulture, $"{Staying} of {Voters} voters are healthy {what}, {needed} {Quorum}");
+            return string.Create(CultureInfo.InvariantCulture, $"{Remaining} of {Voters} voters are healthy {what}, {needed} {Quorum}");
         }
     }
 }

@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Checks whether an existing member can restart with a new manifest and keep its identity and data. Has no side effects.
+/// Checks whether an existing member can restart with a new manifest and keep its identity and data.
 /// </summary>
 internal static class RestartRule
 {

@@ -35,7 +35,7 @@ internal static class FreshnessRule
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop) ? Stale(facts, string.Join("; ", newer)) : null;
     }
 
-    /// <summary>Refuses a command that would bring back an old CA, old certificates, old members or an old version of etcd.</summary>
+    /// <summary>Refuses a command that would reinstate an old CA, old certificates, old members or an old version of etcd.</summary>
     public static EtcdHaException? OfContent(ClusterFacts facts, ChangeRequest request)
     {
         string[] newer =

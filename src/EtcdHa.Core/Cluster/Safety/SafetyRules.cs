@@ -2,7 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>Decides whether a command may change a cluster at all, before it makes its first change. Has no side effects.</summary>
+/// <summary>Decides whether a command may change a cluster at all, before it makes its first change.</summary>
 internal static class SafetyRules
 {
     /// <summary>Returns the first reason to refuse the request; null if there is none.</summary>

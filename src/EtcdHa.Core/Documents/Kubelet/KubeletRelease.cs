@@ -43,10 +43,10 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
 
     public int CompareTo(KubeletRelease other) => (Major, Minor).CompareTo((other.Major, other.Minor));
 
-    public static bool operator <(KubeletRelease left, KubeletRelease valid) => left.CompareTo(valid) < 0;
-    public static bool operator >(KubeletRelease left, KubeletRelease valid) => left.CompareTo(valid) > 0;
-    public static bool operator <=(KubeletRelease left, KubeletRelease valid) => left.CompareTo(valid) <= 0;
-    public static bool operator >=(KubeletRelease left, KubeletRelease valid) => left.CompareTo(valid) >= 0;
+    public static bool operator <(KubeletRelease left, KubeletRelease right) => left.CompareTo(right) < 0;
+    public static bool operator >(KubeletRelease left, KubeletRelease right) => left.CompareTo(right) > 0;
+    public static bool operator <=(KubeletRelease left, KubeletRelease right) => left.CompareTo(right) <= 0;
+    public static bool operator >=(KubeletRelease left, KubeletRelease right) => left.CompareTo(right) >= 0;
 
     /// <summary>Returns the major and minor version, such as <c>1.33</c>.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Major}.{Minor}");

@@ -109,7 +109,7 @@ internal static class KubeletSettingsResolver
                 "no container runtime was found. Using the kubeadm guide's settings. The kubelet cannot start etcd without a runtime.");
         }
 
-        return found is [var unfit, ..] ? unfit : null;
+        return found is [var unusable, ..] ? unusable : null;
     }
 
     private static EtcdKubeletGeneration GenerationOf(string host, KubeletOptions options, string version, KubeletRelease? release)

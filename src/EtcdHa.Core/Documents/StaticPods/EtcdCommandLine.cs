@@ -36,8 +36,8 @@ internal sealed class EtcdCommandLine
     /// </summary>
     public static string? CertificatesDirectoryOf(string? caFile)
     {
-        const string AuthorityFile = "/etcd/ca.crt";
-        return caFile?.EndsWith(AuthorityFile, StringComparison.Ordinal) == true ? caFile[..^AuthorityFile.Length] : null;
+        const string CaFileSuffix = "/etcd/ca.crt";
+        return caFile?.EndsWith(CaFileSuffix, StringComparison.Ordinal) == true ? caFile[..^CaFileSuffix.Length] : null;
     }
 
     public static EtcdCommandLine Read(IEnumerable<string> arguments, IEnumerable<string> environment, IEnumerable<string> configLines)

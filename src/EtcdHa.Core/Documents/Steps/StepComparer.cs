@@ -1,7 +1,7 @@
 namespace EtcdHa.Core.Documents.Steps;
 
 /// <summary>
-/// Computes what applying steps to a host would change. It has no side effects, so plans, runs and drift checks all use it.
+/// Computes what applying steps to a host would change. Plans, runs and drift checks all use it.
 /// </summary>
 internal static class StepComparer
 {

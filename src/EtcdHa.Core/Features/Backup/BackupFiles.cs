@@ -79,7 +79,7 @@ internal sealed class BackupFiles(string snapshotPath)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The caller's error tells the user where the snapshot is, so it must not be replaced by this one.
+            // The caller's error shows where the snapshot is, so it must not be replaced by this one.
         }
     }
 

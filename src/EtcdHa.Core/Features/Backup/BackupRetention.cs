@@ -10,12 +10,12 @@ namespace EtcdHa.Core.Features.Backup;
 internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Weekly)
 {
     /// <summary>Returns the backups to delete. The policy applies to each cluster separately.</summary>
-    /// <param name="isComplete">Checks the integrity of a backup that is recorded as verified. The newest intact backup is always kept. If a
+    /// <param name="isIntact">Checks the integrity of a backup that is recorded as verified. The newest intact backup is always kept. If a
     /// cluster has no intact backup, all of its backups are kept.</param>
-    public IReadOnlyList<EtcdBackup> SelectForDeletion(IEnumerable<EtcdBackup> backups, Func<EtcdBackup, bool> isComplete)
-        => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId).SelectMany(g => SelectForDeletionInCluster([.. g], isComplete))];
+    public IReadOnlyList<EtcdBackup> SelectForDeletion(IEnumerable<EtcdBackup> backups, Func<EtcdBackup, bool> isIntact)
+        => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId).SelectMany(g => SelectForDeletionInCluster([.. g], isIntact))];
 
-    private EtcdBackup[] SelectForDeletionInCluster(EtcdBackup[] backups, Func<EtcdBackup, bool> isComplete)
+    private EtcdBackup[] SelectForDeletionInCluster(EtcdBackup[] backups, Func<EtcdBackup, bool> isIntact)
     {
         Dictionary<string, bool> known = [];
         EtcdBackup[] older = [.. backups.Skip(Math.Max(1, Last))];
@@ -33,7 +33,7 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         ];
 
         bool IsReliable(EtcdBackup backup)
-            => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isComplete(backup);
+            => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isIntact(backup);
 
         // A backup is verified again before it replaces the other backups of its period. The only backup of a period is not read.
         IEnumerable<EtcdBackup> NewestOfEach(int count, Func<DateTime, string> period)

@@ -18,12 +18,12 @@ internal sealed class BackupSchedule(ClusterContext context)
     private static readonly TimeSpan BackupTime = TimeSpan.FromMinutes(31);
 
     /// <summary>Queries each host once for the status of its scheduled backups. Changes nothing.</summary>
-    /// <param name="patience">Stops the wait. Hosts that have not answered by then are reported as Unknown.</param>
+    /// <param name="queryLimit">Stops the wait. Hosts that have not answered by then are reported as Unknown.</param>
     public static async Task<EtcdBackupSchedule> ObserveAsync(
         EtcdTopology topology, ClusterHosts hosts, TimeProvider clock, CancellationToken cancellationToken,
-        CancellationToken patience = default)
+        CancellationToken queryLimit = default)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, queryLimit);
         DateTimeOffset now = clock.GetUtcNow();
         EtcdBackupScheduleHost[] rows = await Task.WhenAll(topology.Members.Select(async member =>
         {
@@ -120,8 +120,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
 
         // Only the leader's host takes backups, so the recent ones may be on the host that left.
-        using var patience = new CancellationTokenSource(QueryTime);
-        EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, patience.Token);
+        using var queryLimit = new CancellationTokenSource(QueryTime);
+        EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, queryLimit.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
         {
             EtcdMember[] reachable = [.. status.Hosts.Where(h => h.State != EtcdBackupScheduleState.Unknown).Select(h => h.Member)];

@@ -45,10 +45,10 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     /// </summary>
     /// <param name="folder">The absolute path of the destination folder.</param>
     /// <param name="count">The number of intact backups to download.</param>
-    /// <param name="brought">Receives each backup, newest first.</param>
+    /// <param name="onDownloaded">Receives each backup, newest first.</param>
     /// <exception cref="EtcdClusterException"><c>ScheduledBackupNotFound</c>: no host has a scheduled backup.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
-    public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> brought, CancellationToken cancellationToken)
+    public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> onDownloaded, CancellationToken cancellationToken)
     {
         var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
         await context.ForEachHostAsync(sources, async (member, token) =>
@@ -82,7 +82,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         void Report(EtcdBackup backup)
         {
             good += backup.Snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? 1 : 0;
-            brought(backup);
+            onDownloaded(backup);
         }
 
         foreach ((EtcdMember member, ScheduledBackup backup) in newest)
@@ -157,10 +157,10 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         try
         {
             StagingFiles.CreatePrivateFolder(part);
-            Task<HostFiles> looking = ObserveHostsAsync(cancellationToken);
+            Task<HostFiles> inspection = ObserveHostsAsync(cancellationToken);
             Task<EtcdBackup> saving = save(part);
-            await Task.WhenAll(saving, looking);
-            (EtcdBackup backup, HostFiles found) = (await saving, await looking);
+            await Task.WhenAll(saving, inspection);
+            (EtcdBackup backup, HostFiles found) = (await saving, await inspection);
             isSaved = true;
             backup = backup with { Images = [.. found.Images.Values.OrderBy(i => i.Member, StringComparer.Ordinal)] };
             return Complete(part, isFile ? new(path) : BackupFiles.NewIn(folder, backup), backup, found).Read()!;
@@ -315,11 +315,11 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     {
         string caPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
         var found = new HostFiles();
-        RunEvents reported = context.Events with
+        RunEvents warningEvents = context.Events with
         {
             HostFailed = (member, error) => context.Events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
         };
-        await context.With(reported).ForEachHostAsync(context.Topology.Members, async (member, token) =>
+        await context.With(warningEvents).ForEachHostAsync(context.Topology.Members, async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenAsync(member, token);
             HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, caPath]);

@@ -20,7 +20,7 @@ internal sealed record BootedSnapshot(string Version, EtcdDataHash Hash, long Ke
 internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, EtcdMember member)
 {
     // The binaries and the log need 200 MB. The rest is left free for other processes that write to the file system.
-    private const long SpareBytes = 1 << 30;
+    private const long ReserveBytes = 1 << 30;
 
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan LongTime = TimeSpan.FromMinutes(30);
@@ -61,7 +61,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     // may be reused.
     private string PrepareScript(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
-        needed={{(2 * length) + SpareBytes}}
+        needed={{(2 * length) + ReserveBytes}}
         mkdir -p -- /var/lib/etcdha
         for old in /var/lib/etcdha/boot.*; do
             [ -n "$(find "$old" -mmin -60 -print -quit 2>/dev/null)" ] || rm -rf -- "$old"
@@ -98,12 +98,12 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         try
         {
             using var json = JsonDocument.Parse(answer.Value("hash") ?? "");
-            JsonElement reported = json.RootElement[0].GetProperty("HashKV");
+            JsonElement hashKv = json.RootElement[0].GetProperty("HashKV");
             return new(
                 answer.Value("version")!,
                 new(
-                    reported.GetProperty("hash").GetUInt32(), reported.GetProperty("compact_revision").GetInt64(),
-                    reported.GetProperty("header").GetProperty("revision").GetInt64()),
+                    hashKv.GetProperty("hash").GetUInt32(), hashKv.GetProperty("compact_revision").GetInt64(),
+                    hashKv.GetProperty("header").GetProperty("revision").GetInt64()),
                 long.Parse(answer.Value("keys") ?? "", CultureInfo.InvariantCulture));
         }
         catch (Exception e) when (e is JsonException or FormatException or KeyNotFoundException)

@@ -50,16 +50,16 @@ internal static class SnapshotVerifier
         // For the revision that it has just compacted to, a member returns the hash from before the compaction. That hash covers history
         // that the snapshot no longer has, so it is ignored. etcd reports the compact revision -1 if it has never compacted.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
-        EtcdDataHash[] reported =
+        EtcdDataHash[] hashes =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
-        Dictionary<long, uint?> own = reported.Select(h => h.CompactRevision).Distinct().ToDictionary(
+        Dictionary<long, uint?> own = hashes.Select(h => h.CompactRevision).Distinct().ToDictionary(
             c => c, c => HashOf(snapshot, c, cancellationToken));
-        EtcdDataHash? newest = reported.Length == 0 && members.Length > 0 ? await QueryAsync(members[0], 0) : null;
-        int others = reported.Count(h => h.Hash != own[h.CompactRevision]);
-        bool areFew = others * 2 < reported.Length;
+        EtcdDataHash? newest = hashes.Length == 0 && members.Length > 0 ? await QueryAsync(members[0], 0) : null;
+        int others = hashes.Count(h => h.Hash != own[h.CompactRevision]);
+        bool areFew = others * 2 < hashes.Length;
         if (others > 0 && areFew)
         {
-            warn($"{others} of {reported.Length} members have data that differs from the snapshot and from the other members. "
+            warn($"{others} of {hashes.Length} members have data that differs from the snapshot and from the other members. "
                 + "Run Compare-EtcdData to find them.");
         }
 
@@ -67,7 +67,7 @@ internal static class SnapshotVerifier
         return snapshot with
         {
             HashCheck = isAhead || (others > 0 && !areFew) ? EtcdSnapshotHashCheck.Mismatch
-                : reported.Length > 0 ? EtcdSnapshotHashCheck.Match
+                : hashes.Length > 0 ? EtcdSnapshotHashCheck.Match
                 : newest?.CompactRevision >= revision ? EtcdSnapshotHashCheck.Compacted
                 : EtcdSnapshotHashCheck.Unknown,
         };
@@ -92,18 +92,18 @@ internal static class SnapshotVerifier
         void Describe(long came) => events.Progress(
             member,
             came < file.Length ? $"{EtcdHealthText.Size(came)} of {EtcdHealthText.Size(file.Length)}" : "Starting etcd with the snapshot");
-        BootedSnapshot reported = await new SnapshotBoot(session, topology, member).RunAsync(
+        BootedSnapshot booted = await new SnapshotBoot(session, topology, member).RunAsync(
             RemoteFile.Of(file, snapshot.Sha256), hasChecksum: snapshot.Findings.Count == 0, Describe, cancellationToken);
         return new()
         {
             Member = member.Name,
-            Version = reported.Version,
-            Revision = reported.Hash.LatestRevision,
-            Keys = reported.Keys,
-            DataHash = reported.Hash.Hash,
+            Version = booted.Version,
+            Revision = booted.Hash.LatestRevision,
+            Keys = booted.Keys,
+            DataHash = booted.Hash.Hash,
             // An etcd that has never stored a key is at revision 1.
-            HasSameData = reported.Hash.LatestRevision == Math.Max(1, RevisionOf(snapshot)) && reported.Keys == snapshot.Keys
-                && reported.Hash.Hash == HashOf(snapshot, reported.Hash.CompactRevision, cancellationToken),
+            HasSameData = booted.Hash.LatestRevision == Math.Max(1, RevisionOf(snapshot)) && booted.Keys == snapshot.Keys
+                && booted.Hash.Hash == HashOf(snapshot, booted.Hash.CompactRevision, cancellationToken),
             Duration = Stopwatch.GetElapsedTime(start),
         };
     }

@@ -16,10 +16,10 @@ $calm timeout -k 10 "$timeout" ./server "$@" --listen-peer-urls="$peers" --quota
 pid=$!
 for _ in 1 2 3 4 5 6 7 8 9 10; do [ -S clients:0 ] || sleep 0.05; done
 tries=120
-until said=$(./client alarm disarm 2>&1); do
+until tool_output=$(./client alarm disarm 2>&1); do
     kill -0 "$pid" 2>/dev/null || { tail -n 3 log >&2; exit 1; }
     tries=$((tries - 1))
-    [ "$tries" -gt 0 ] || { printf '%s\n' "$said" >&2; exit 1; }
+    [ "$tries" -gt 0 ] || { printf '%s\n' "$tool_output" >&2; exit 1; }
     sleep 0.2
 done
 ETCDCTL_COMMAND_TIMEOUT=10m

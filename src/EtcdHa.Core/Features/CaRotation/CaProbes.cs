@@ -9,32 +9,32 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// Connects to a member's client and peer ports with a client certificate from each CA. These certificates are valid for one hour and are
 /// never copied to a host. They have no SANs, because etcd would compare a peer's SANs with its source address.
 /// </summary>
-/// <param name="staying">Credentials signed by the target CA, or null if that CA's key is not in the staging folder.</param>
-/// <param name="going">Credentials signed by the outgoing CA, or null if that CA's key is not in the staging folder.</param>
+/// <param name="targetCaClient">Credentials signed by the target CA, or null if that CA's key is not in the staging folder.</param>
+/// <param name="outgoingCaClient">Credentials signed by the outgoing CA, or null if that CA's key is not in the staging folder.</param>
 internal sealed class CaProbes(
-    ClusterHosts hosts, EtcdTopology topology, EtcdClientCredentials? staying, EtcdClientCredentials? going) : IDisposable
+    ClusterHosts hosts, EtcdTopology topology, EtcdClientCredentials? targetCaClient, EtcdClientCredentials? outgoingCaClient) : IDisposable
 {
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
-    public bool HasBothCas => staying is not null && going is not null;
+    public bool HasBothCas => targetCaClient is not null && outgoingCaClient is not null;
 
     /// <returns>One result for each port and each CA whose key is available.</returns>
     /// <exception cref="EtcdConnectionException">A port does not answer, or presents an untrusted certificate.</exception>
     public async Task<IReadOnlyList<EtcdCaProbe>> QueryAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(AnswerTime);
-        var requested =
+        limit.CancelAfter(ResponseTimeout);
+        var probes =
             from url in new[] { member.ClientUrl(topology), member.PeerUrl(topology) }
-            from client in new[] { (IsStaying: true, Credentials: staying), (IsStaying: false, Credentials: going) }
+            from client in new[] { (IsTargetCa: true, Credentials: targetCaClient), (IsTargetCa: false, Credentials: outgoingCaClient) }
             where client.Credentials is not null
-            select (Url: url, client.IsStaying, client.Credentials);
+            select (Url: url, client.IsTargetCa, client.Credentials);
         try
         {
-            return await Task.WhenAll(requested.Select(async client => new EtcdCaProbe
+            return await Task.WhenAll(probes.Select(async client => new EtcdCaProbe
             {
                 Url = client.Url,
-                IsTargetCa = client.IsStaying,
+                IsTargetCa = client.IsTargetCa,
                 IsAccepted = await QueryAsync(member, new Uri(client.Url), client.Credentials, limit.Token),
             }));
         }
@@ -47,8 +47,8 @@ internal sealed class CaProbes(
 
     public void Dispose()
     {
-        staying?.Dispose();
-        going?.Dispose();
+        targetCaClient?.Dispose();
+        outgoingCaClient?.Dispose();
     }
 
     private async Task<bool> QueryAsync(EtcdMember member, Uri url, EtcdClientCredentials client, CancellationToken limit)

@@ -5,7 +5,7 @@ using static EtcdHa.EtcdCaRotationPhase;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Replaces the CA of a running cluster without an outage, in three passes: trust both CAs, reissue the certificates, remove the old CA. A
+/// Replaces the CA of a running cluster without an outage, in three phases: trust both CAs, reissue the certificates, remove the old CA. A
 /// rollback runs the same phases with the two CAs swapped. <see cref="CaRotator"/> implements the actions.
 /// </summary>
 internal sealed class CaRotationProcedure(ClusterContext context, RotationRequest request) : Procedure<RotationState>(context)
@@ -20,7 +20,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     protected override ValueTask CloseAsync() => Rotator.DisposeAsync();
 
-    /// <summary>Returns the phases for the observed state. Has no side effects.</summary>
+    /// <summary>Returns the phases for the observed state.</summary>
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public IReadOnlyList<Phase> PhasesOf(RotationState state) => state switch
     {
@@ -29,7 +29,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         _ =>
         [
             .. Start(state),
-            .. RotationOrder.Of(state.Begun, request.Pass, request.IsRollback).SelectMany(pass => pass switch
+            .. RotationOrder.Of(state.Begun, request.Phase, request.IsRollback).SelectMany(phase => phase switch
             {
                 TrustBoth => TrustBothCas(state),
                 Reissue => ReissueCertificates(state),
@@ -91,14 +91,14 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected")
         {
-            // The first pass of a rollback restores access for clients, so this check must not block it.
+            // The first phase of a rollback restores access for clients, so this check must not block it.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // A host that was added to the topology after the first pass still has only one CA.
+        // A host that was added to the topology after the first phase still has only one CA.
         CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state)
-            .When(request.Pass == Reissue && state.IsBeforeSigning),
+            .When(request.Phase == Reissue && state.IsBeforeSigning),
 
         // An API server must trust a CA before that CA signs member certificates. During a rollback, all API servers still trust the old
         // CA, unless it was already removed.
@@ -129,7 +129,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
             Verify = token => Rotator.RequireReadyToRemoveCaAsync(state, token),
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state)
-            .When(request.Pass == RemoveOldCa || state.Begun == RemoveOldCa),
+            .When(request.Phase == RemoveOldCa || state.Begun == RemoveOldCa),
         new("remove-outgoing-ca", $"Restart one member at a time with only {Target}, and verify that it rejects {Outgoing}")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it rejects {Outgoing} already"),

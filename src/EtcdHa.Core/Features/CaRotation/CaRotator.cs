@@ -45,9 +45,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return new() { IsCleanupOnly = true };
         }
 
-        // A pass that is out of order is refused before any connection to the control plane.
+        // A phase that is out of order is refused before any connection to the control plane.
         EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
-        RotationOrder.Of(begun, request.Pass, request.IsRollback);
+        RotationOrder.Of(begun, request.Phase, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
         bool isLockedOut = await IsLockedOutAsync(cancellationToken);
         IReadOnlyList<string> unknown = isLockedOut ? [] : await UnknownClientsAsync(controlPlane, cancellationToken);
@@ -102,7 +102,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>: the next pass would lock these clients out.</exception>
+    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>: the next phase would lock these clients out.</exception>
     public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
         : throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
 
@@ -171,15 +171,15 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         cancellationToken);
 
     /// <summary>
-    /// Makes the members trust the CAs that a pass requires. etcd reads the CA file only at startup, so each member is restarted unless an
+    /// Makes the members trust the CAs that a phase requires. etcd reads the CA file only at startup, so each member is restarted unless an
     /// earlier run already restarted it.
     /// </summary>
     /// <param name="areCutOff">Whether the members reject all clients. If so, they all restart together.</param>
-    public async Task TrustAsync(EtcdCaRotationPhase pass, bool areCutOff, CancellationToken cancellationToken)
+    public async Task TrustAsync(EtcdCaRotationPhase phase, bool areCutOff, CancellationToken cancellationToken)
     {
         await ForEachAsync(RequireKnownCasAsync, cancellationToken);
-        Enter(pass);
-        using RotationVerifier verification = Verifier(pass);
+        Enter(phase);
+        using RotationVerifier verification = Verifier(phase);
         var done = new ConcurrentBag<EtcdCaRotationResult>();
         await ForEachAsync(
             async (member, session, token) =>
@@ -190,7 +190,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                     || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.MemberCaPath), token);
                 if (wrong is null && hasRead && changes.All(c => c.Change == EtcdChange.Unchanged))
                 {
-                    done.Add(Row(pass, session, member, [.. changes.Select(c => c.ToResult())], seen));
+                    done.Add(Row(phase, session, member, [.. changes.Select(c => c.ToResult())], seen));
                 }
             },
             cancellationToken);
@@ -208,7 +208,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             EtcdMemberRestart restart = await MemberRestart.RunAsync(quorumGuard, session, context.Topology, member, token);
             IReadOnlyList<EtcdCaProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
             context.Events.Verbose($"{member}: trusts the expected CAs");
-            context.Events.Detail(Row(pass, session, member, [.. placed, .. restart.Steps], seen));
+            context.Events.Detail(Row(phase, session, member, [.. placed, .. restart.Steps], seen));
         }
     }
 
@@ -227,10 +227,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public Task KeepOldKeyAsync(CancellationToken cancellationToken)
         => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
 
-    /// <summary>Writes the CA files of a pass to the members' hosts, without restarting etcd.</summary>
-    public Task PlaceCaAsync(EtcdCaRotationPhase pass, CancellationToken cancellationToken)
+    /// <summary>Writes the CA files of a phase to the members' hosts, without restarting etcd.</summary>
+    public Task PlaceCaAsync(EtcdCaRotationPhase phase, CancellationToken cancellationToken)
     {
-        Enter(pass);
+        Enter(phase);
         return ForEachAsync(_files.PlaceAsync, cancellationToken);
     }
 
@@ -322,7 +322,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         // Check expiry against the hosts' clocks, because the workstation's clock may be wrong.
         var expired = new ConcurrentBag<bool>();
         await ForEachAsync(async (_, session, token) => expired.Add(await _files.HasExpiredAsync(session, token)), cancellationToken);
-        return expired.All(has => has);
+        return expired.All(isExpired => isExpired);
     }
 
     private async Task<IReadOnlyList<string>> UnknownClientsAsync(
@@ -385,9 +385,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         _rotation.RequireKey(context.Topology);
     }
 
-    private void Enter(EtcdCaRotationPhase pass)
+    private void Enter(EtcdCaRotationPhase phase)
     {
-        _rotation.Enter(pass, context.Topology);
+        _rotation.Enter(phase, context.Topology);
         context.Etcd.ReloadCredentials();
     }
 
@@ -419,21 +419,21 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    private RotationVerifier Verifier(EtcdCaRotationPhase pass) => new(context, pass, _rotation);
+    private RotationVerifier Verifier(EtcdCaRotationPhase phase) => new(context, phase, _rotation);
 
     // Reports the results in the order of the topology's members.
     private void Report(IReadOnlyCollection<EtcdCaRotationResult> done)
         => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(context.Events.Detail);
 
     private EtcdCaRotationResult Row(
-        EtcdCaRotationPhase pass, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
+        EtcdCaRotationPhase phase, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
         IReadOnlyList<EtcdCaProbe> probes) => new()
         {
             Topology = context.Topology,
             Member = member,
             StagingPath = context.StagingPath,
             HostName = session.HostName,
-            Phase = pass,
+            Phase = phase,
             Status = ChangeSummary.Of(steps),
             Steps = steps,
             Probes = probes,

@@ -26,7 +26,7 @@ internal static class ClientConnections
     public static IEnumerable<IPAddress> WorkstationAddresses()
         => NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses).Select(a => a.Address);
 
-    /// <summary>Returns the connected clients that are neither known nor on a loopback address. Has no side effects.</summary>
+    /// <summary>Returns the connected clients that are neither known nor on a loopback address.</summary>
     /// <param name="seen">The connected client addresses, each with the name of the member.</param>
     /// <param name="known">The addresses of the members, the control plane, the workstation, and the clients that the operator
     /// listed.</param>

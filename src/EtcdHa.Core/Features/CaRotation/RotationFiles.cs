@@ -32,9 +32,9 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         var clock = new HostQuery<long>(
             "date '+now|%s'", answer => long.TryParse(answer.Value("now"), out long now) ? now : throw answer.Unreadable());
         HostAnswer answer = await session.QueryAsync([trusted, clock], cancellationToken);
-        CertificateDocument?[] going =
+        CertificateDocument?[] outgoing =
             [.. CertificateDocument.ReadAll(rotation.OutgoingPem is { Length: > 0 } leaving ? leaving : answer.Of(trusted))];
-        return going.Length > 0 && going.All(ca => ca?.NotAfter.ToUnixTimeSeconds() < answer.Of(clock));
+        return outgoing.Length > 0 && outgoing.All(ca => ca?.NotAfter.ToUnixTimeSeconds() < answer.Of(clock));
     }
 
     /// <summary>

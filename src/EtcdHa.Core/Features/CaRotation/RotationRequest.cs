@@ -8,7 +8,7 @@ internal sealed record RotationRequest
     /// <summary>Whether -Undo was given: the old CA signs again, and the new CA is removed.</summary>
     public bool IsRollback { get; init; }
 
-    public EtcdCaRotationPhase Pass { get; init; } = EtcdCaRotationPhase.All;
+    public EtcdCaRotationPhase Phase { get; init; } = EtcdCaRotationPhase.All;
 
     public bool SkipSnapshot { get; init; }
 

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>The progress of a CA rotation, according to the staging folder and the hosts.</summary>
 internal sealed record RotationState
 {
-    /// <summary>The pass that was started last; null if no rotation is in progress.</summary>
+    /// <summary>The phase that was started last; null if no rotation is in progress.</summary>
     public EtcdCaRotationPhase? Begun { get; init; }
 
     /// <summary>Whether the rotation is complete except for deleting the old CA's files from the staging folder.</summary>

@@ -6,10 +6,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>Verifies that members accept or reject client certificates from the two CAs as expected after a rotation pass.</summary>
-internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPhase pass, StagedRotation rotation) : IDisposable
+/// <summary>Verifies that members accept or reject client certificates from the two CAs as expected after a rotation phase.</summary>
+internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPhase phase, StagedRotation rotation) : IDisposable
 {
-    private readonly CaProbes _probes = Probes(pass, context.Topology, rotation, context.Hosts);
+    private readonly CaProbes _probes = Probes(phase, context.Topology, rotation, context.Hosts);
 
     /// <summary>
     /// Whether the keys of both CAs are available. If not, the probes cannot show whether a member accepts the CA whose key is missing.
@@ -18,7 +18,7 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     /// <summary>Probes a member once.</summary>
     /// <returns>The probe results, and a description of the failure, which is null on success.</returns>
-    public async Task<(IReadOnlyList<EtcdCaProbe> Proof, string? Wrong)> TryAsync(
+    public async Task<(IReadOnlyList<EtcdCaProbe> Probes, string? Wrong)> TryAsync(
         EtcdMember member, CancellationToken cancellationToken)
     {
         try
@@ -44,18 +44,18 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     public void Dispose() => _probes.Dispose();
 
-    // The pass that reissues certificates ignores the outgoing CA: in a rollback, some members may never have trusted it.
-    private bool IsUnexpected(EtcdCaProbe probe) => pass switch
+    // The phase that reissues certificates ignores the outgoing CA: in a rollback, some members may never have trusted it.
+    private bool IsUnexpected(EtcdCaProbe probe) => phase switch
     {
         EtcdCaRotationPhase.TrustBoth => !probe.IsAccepted,
         EtcdCaRotationPhase.Reissue => probe is { IsTargetCa: true, IsAccepted: false },
         _ => probe.IsAccepted != probe.IsTargetCa,
     };
 
-    // From the second pass on, the probes trust only the target CA, so a successful probe also verifies who signed the served certificate.
-    private static CaProbes Probes(EtcdCaRotationPhase pass, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts)
+    // From the second phase on, the probes trust only the target CA, so a successful probe also verifies who signed the served certificate.
+    private static CaProbes Probes(EtcdCaRotationPhase phase, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts)
     {
-        string trust = pass == EtcdCaRotationPhase.TrustBoth ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;
+        string trust = phase == EtcdCaRotationPhase.TrustBoth ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;
         CertificateProfile profile =
             KubeadmCertificates.LeafOf(topology, topology.Members[0], KubeadmCertificates.HealthcheckClientName);
         return new(

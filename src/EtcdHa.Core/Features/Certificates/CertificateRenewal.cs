@@ -52,8 +52,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, CancellationToken cancellationToken,
         bool mustSign = true)
     {
-        StagedCa.Pair authority = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
-        if (mustSign && !authority.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
+        StagedCa.Pair ca = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
+        if (mustSign && !ca.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
         {
             throw new EtcdCertificateException(
                 EtcdError.CaKeyMissing, _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
@@ -63,7 +63,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         await context.OnHostsAsync(members, async (member, _, token) =>
         {
             context.Events.Progress(member, "Inspecting");
-            found[member.Name] = await ObserveAsync(member, authority, names, within, token);
+            found[member.Name] = await ObserveAsync(member, ca, names, within, token);
         }, cancellationToken);
         return [.. members.Select(m => found[m.Name])];
     }
@@ -169,7 +169,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     private async Task<MemberRenewal> ObserveAsync(
-        EtcdMember member, StagedCa.Pair authority, IReadOnlyCollection<string> names, TimeSpan? within,
+        EtcdMember member, StagedCa.Pair ca, IReadOnlyCollection<string> names, TimeSpan? within,
         CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
@@ -178,7 +178,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         Task<IReadOnlyList<PresentedCertificate>> shown = ReadPresentedAsync(member, cancellationToken);
         ObservedCertificates seen = await new HostCertificates(review, place).OfMemberAsync(session, cancellationToken);
         RequireExpectedPaths(session, member, seen);
-        RequireTrust(session, member, authority, seen);
+        RequireTrust(session, member, ca, seen);
         EtcdCertificateStatus[] files =
         [
             .. MemberCertificates.Join(place, seen, await shown, review)
@@ -294,9 +294,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     // Every CA file that etcd uses must contain the signing CA, because peers and clients can have different CA files.
-    private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair authority, ObservedCertificates seen)
+    private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair ca, ObservedCertificates seen)
     {
-        string signer = CertificateDocument.TryRead(authority.CertificatePem, out _)!.Sha256;
+        string signer = CertificateDocument.TryRead(ca.CertificatePem, out _)!.Sha256;
         EtcdCertificateStatus[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.CaName)];
         if (CertificateDocument.ReadAll(seen.CaPem).Count(ca => ca?.Sha256 == signer) < files.Length)
         {

@@ -30,18 +30,18 @@ internal static class ControlPlaneInspector
         HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
     {
         HostApiServer server = await session.QueryAsync(HostApiServer.Query, cancellationToken);
-        if (server.Manifest is not { Servers: var reported })
+        if (server.Manifest is not { Servers: var servers })
         {
             throw new EtcdHostException(EtcdError.ApiServerNotFound, session.HostName, HostApiServer.Path) { Subject = session.HostName };
         }
 
-        IReadOnlyList<string>[] running = [.. server.Processes.Select(p => p.Servers).Where(s => !s.SequenceEqual(reported))];
+        IReadOnlyList<string>[] running = [.. server.Processes.Select(p => p.Servers).Where(s => !s.SequenceEqual(servers))];
         ILookup<string, string> addresses =
-            await AddressesAsync(session, topology, [.. reported, .. running.SelectMany(s => s)], cancellationToken);
+            await AddressesAsync(session, topology, [.. servers, .. running.SelectMany(s => s)], cancellationToken);
         EtcdExternalEndpoint row = Row(topology, session.HostName, EtcdExternalSource.Manifest);
         return (server,
         [
-            .. ExternalEndpoints.Compare(row, reported, addresses),
+            .. ExternalEndpoints.Compare(row, servers, addresses),
             .. running.SelectMany(s => ExternalEndpoints.Compare(row with { Source = EtcdExternalSource.Process }, s, addresses)),
         ]);
     }
@@ -56,10 +56,10 @@ internal static class ControlPlaneInspector
     public static async Task<IReadOnlyList<EtcdExternalEndpoint>> InspectKubeadmConfigAsync(
         HostSession session, EtcdTopology topology, string text, string source, CancellationToken cancellationToken)
     {
-        IReadOnlyList<string> reported = ObservedExternalEtcd.Read(text, source).Endpoints;
+        IReadOnlyList<string> servers = ObservedExternalEtcd.Read(text, source).Endpoints;
         return ExternalEndpoints.Compare(
-            Row(topology, session.HostName, EtcdExternalSource.KubeadmConfig), reported,
-            await AddressesAsync(session, topology, reported, cancellationToken));
+            Row(topology, session.HostName, EtcdExternalSource.KubeadmConfig), servers,
+            await AddressesAsync(session, topology, servers, cancellationToken));
     }
 
     private static EtcdExternalEndpoint Row(EtcdTopology topology, string host, EtcdExternalSource source)

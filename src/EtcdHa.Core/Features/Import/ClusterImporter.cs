@@ -214,7 +214,7 @@ internal sealed partial class ClusterImporter(
     }
 
     private async Task<T> QueryAsync<T>(
-        ClusterHosts hosts, EtcdMember seed, ObservedHost first, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> ask,
+        ClusterHosts hosts, EtcdMember seed, ObservedHost first, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> query,
         CancellationToken cancellationToken)
     {
         MemberUrl url = first.ClientUrl;
@@ -227,7 +227,7 @@ internal sealed partial class ClusterImporter(
             DnsName = null,
             ClientPort = url.Port,
         };
-        return await ask(new HealthProbe(etcd, connector, targets), endpoint, new(credentials, AnswerTime));
+        return await query(new HealthProbe(etcd, connector, targets), endpoint, new(credentials, AnswerTime));
     }
 
     private static EtcdMember WithSshTarget(EtcdMember member)
@@ -288,8 +288,8 @@ internal sealed partial class ClusterImporter(
     // comes from a leaf certificate that was shortened to its CA's expiry.
     private static TimeSpan? ValidityOf(CertificateDocument? certificate)
     {
-        TimeSpan whole = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;
-        return new[] { whole, whole - TimeSpan.FromMinutes(5) }.Where(t => t > default(TimeSpan) && t.Ticks % TimeSpan.TicksPerHour == 0)
+        TimeSpan lifetime = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;
+        return new[] { lifetime, lifetime - TimeSpan.FromMinutes(5) }.Where(t => t > default(TimeSpan) && t.Ticks % TimeSpan.TicksPerHour == 0)
             .Cast<TimeSpan?>().FirstOrDefault();
     }
 

@@ -119,8 +119,8 @@ internal sealed record ObservedHost(
         IReadOnlyList<CertificateFile> files = CertificateFiles;
         var query = new HostQuery<string[]>(
             CertificateFunction + string.Concat(files.Select(f => $"certificate_text {PosixShell.Quote(f.Path)}\n")),
-            answer => answer.Values("certificate") is { } reported && reported.Length == files.Count && reported.All(t => Base64.IsValid(t))
-                ? reported : throw answer.Unreadable());
+            answer => answer.Values("certificate") is { } encoded && encoded.Length == files.Count && encoded.All(t => Base64.IsValid(t))
+                ? encoded : throw answer.Unreadable());
         return files.Zip(await session.QueryAsync(query, cancellationToken)).Where(f => f.Second.Length > 0).DistinctBy(f => f.First.Name)
             .ToDictionary(f => f.First.Name, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)));
     }

@@ -88,9 +88,9 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
     {
         // A rotation that was started from this folder needs its files to continue.
         var rotation = new StagedRotation(folder);
-        if (rotation.CurrentPhase is { } pass && (found.CaPem == Ca
+        if (rotation.CurrentPhase is { } phase && (found.CaPem == Ca
             || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)
-                && (pass == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
+                && (phase == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
         {
             warn("A CA rotation from this staging folder is unfinished, so its CA files were kept. Run Update-EtcdCertificateAuthority.");
             return;

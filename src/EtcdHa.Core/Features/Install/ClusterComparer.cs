@@ -22,7 +22,7 @@ internal sealed class ClusterComparer(ClusterContext context)
     public async Task<IReadOnlyList<EtcdDifference>> CompareAsync(
         PlanRequest request, CancellationToken cancellationToken)
     {
-        Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> asking = QueryAsync(
+        Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> clusterQuery = QueryAsync(
             request.Topology, cancellationToken);
         IReadOnlyList<MemberFacts> allFacts = await context.ObserveHostsAsync(request, InstallProcedure.ObserveAsync, cancellationToken);
         string image = EtcdImage.For(request.Topology);
@@ -39,34 +39,34 @@ internal sealed class ClusterComparer(ClusterContext context)
 
         // A tag does not identify the image content, so expect the digest that most hosts have.
         string? most = digests.Values.Order(StringComparer.Ordinal).GroupBy(d => d).MaxBy(g => g.Count())?.Key;
-        (IReadOnlyList<EtcdEndpointHealth> answers, IReadOnlyList<EtcdClusterMember>? list) = await asking;
+        (IReadOnlyList<EtcdEndpointHealth> answers, IReadOnlyList<EtcdClusterMember>? list) = await clusterQuery;
 
         // Skip the health of stopped members: the host comparison already reports them as stopped.
         string[] stopped = [.. allFacts.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
-        EtcdEndpointHealth[] judged = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];
-        MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], judged, list)];
+        EtcdEndpointHealth[] evaluated = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];
+        MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], evaluated, list)];
         var rows = new List<EtcdDifference>();
-        foreach (MemberFacts look in allFacts)
+        foreach (MemberFacts facts in allFacts)
         {
-            byte[] config = Encoding.UTF8.GetBytes(KubeadmConfigWriter.Write(request.Topology, look.Member));
+            byte[] config = Encoding.UTF8.GetBytes(KubeadmConfigWriter.Write(request.Topology, facts.Member));
             var differences = new MemberDifferences(
-                look, look.Target.Expected() with { KubeadmConfig = config }, context.Clock.GetUtcNow());
+                facts, facts.Target.Expected() with { KubeadmConfig = config }, context.Clock.GetUtcNow());
             IEnumerable<EtcdDifference> own = InstallProcedure.OnHosts.SelectMany(phase => phase.Compare(differences));
-            if (await UnfinishedUpgradeAsync(look, cancellationToken) is { } finish)
+            if (await UnfinishedUpgradeAsync(facts, cancellationToken) is { } finish)
             {
                 context.Events.Warning(
-                    $"{look.Member} has not been upgraded yet, so its manifest and kubeadm configuration were not compared. "
+                    $"{facts.Member} has not been upgraded yet, so its manifest and kubeadm configuration were not compared. "
                     + $"To finish the upgrade, run {finish}. To roll it back, run Update-EtcdCluster -Undo.");
-                own = own.Where(row => !DependsOnVersion(row, look));
+                own = own.Where(row => !DependsOnVersion(row, facts));
             }
 
             rows.AddRange(own);
-            if (digests.TryGetValue(look.Member.Name, out string? digest) && digest != most)
+            if (digests.TryGetValue(facts.Member.Name, out string? digest) && digest != most)
             {
                 rows.Add(differences.Row(EtcdDifferenceKind.Image, image, $"{most}, as on other hosts", digest));
             }
 
-            rows.AddRange(members.Where(m => m.Member.Name == look.Member.Name)
+            rows.AddRange(members.Where(m => m.Member.Name == facts.Member.Name)
                 .Select(m => differences.Row(EtcdDifferenceKind.Membership, m.Target, m.Expected, m.Actual)));
         }
 
@@ -74,22 +74,22 @@ internal sealed class ClusterComparer(ClusterContext context)
     }
 
     // Returns the command that finishes a pending upgrade of this member. A member that has not been upgraded yet is not drift.
-    private async Task<string?> UnfinishedUpgradeAsync(MemberFacts look, CancellationToken cancellationToken)
+    private async Task<string?> UnfinishedUpgradeAsync(MemberFacts facts, CancellationToken cancellationToken)
     {
-        if (look.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(look.Target.Topology))
+        if (facts.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(facts.Target.Topology))
         {
             return null;
         }
 
-        HostSession session = await context.Hosts.OpenAsync(look.Member, cancellationToken);
+        HostSession session = await context.Hosts.OpenAsync(facts.Member, cancellationToken);
         return (await session.QueryAsync(OperationRecord.Query, cancellationToken)).GetValueOrDefault(OperationKind.Upgrade);
     }
 
-    private static bool DependsOnVersion(EtcdDifference row, MemberFacts look) => row.Kind switch
+    private static bool DependsOnVersion(EtcdDifference row, MemberFacts facts) => row.Kind switch
     {
         EtcdDifferenceKind.Image or EtcdDifferenceKind.Manifest or EtcdDifferenceKind.ManifestFlag => true,
-        EtcdDifferenceKind.Process => look.Etcd.Own.Count > 0,
-        _ => row.Kind == EtcdDifferenceKind.File && row.Target == look.State.Resolve(MemberSteps.KubeadmConfigPath),
+        EtcdDifferenceKind.Process => facts.Etcd.Own.Count > 0,
+        _ => row.Kind == EtcdDifferenceKind.File && row.Target == facts.State.Resolve(MemberSteps.KubeadmConfigPath),
     };
 
     private async Task<(IReadOnlyList<EtcdEndpointHealth>, IReadOnlyList<EtcdClusterMember>?)> QueryAsync(

@@ -83,7 +83,7 @@ internal sealed class ClusterInstaller
     private TimeSpan HealthTimeout
         => _options.CatchUpTimeout > _context.Settings.HealthTimeout ? _options.CatchUpTimeout.Value : _context.Settings.HealthTimeout;
 
-    private EtcdMember[] Installed => [.. Request.Members.Where(member => !_failures.Has(member))];
+    private EtcdMember[] Installed => [.. Request.Members.Where(member => !_failures.Contains(member))];
 
     public async Task WriteStagingFolderAsync(CancellationToken cancellationToken)
     {

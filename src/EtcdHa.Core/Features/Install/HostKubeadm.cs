@@ -34,14 +34,14 @@ internal static class HostKubeadm
     /// </summary>
     /// <exception cref="EtcdHostException"><c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>.</exception>
     public static async Task<(string Version, string Manifest)> ManifestAsync(
-        HostSession session, MemberTarget site, CancellationToken cancellationToken)
+        HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
         string script = StatScript.Identity + Version + $$"""
             [ -f "$home/kubeadmcfg.yaml" ] || exit {{ConfigMissing}}
             command -v unshare >/dev/null || exit {{UnshareMissing}}
-            # What it makes, or needs, and is not there is gone afterwards.
+            # Folders that kubeadm creates or needs are removed afterwards, unless they already existed.
             set --
-            for folder in /etc/kubernetes {{EtcdTopology.DefaultManifestDirectory}} {{PosixShell.Quote(site.Topology.DataDirectory)}}; do
+            for folder in /etc/kubernetes {{EtcdTopology.DefaultManifestDirectory}} {{PosixShell.Quote(target.Topology.DataDirectory)}}; do
                 [ -d "$folder" ] || set -- "$folder" "$@"
             done
             mkdir -p {{EtcdTopology.DefaultManifestDirectory}}
@@ -62,11 +62,11 @@ internal static class HostKubeadm
             ConfigMissing => throw Error(EtcdError.KubeadmConfigMissing, MemberSteps.KubeadmConfigPath),
             UnshareMissing => throw Error(EtcdError.RemoteToolNotFound, "unshare (package util-linux)"),
             _ => throw Error(
-                EtcdError.KubeadmFailed, version, site.Topology.KubernetesVersion, RemoteText.LastLines(answer.ErrorOutput.Span)),
+                EtcdError.KubeadmFailed, version, target.Topology.KubernetesVersion, RemoteText.LastLines(answer.ErrorOutput.Span)),
         };
 
         EtcdHostException Error(EtcdError id, params object?[] arguments)
-            => new(id, [site.HostName, .. arguments]) { Subject = site.Member };
+            => new(id, [target.HostName, .. arguments]) { Subject = target.Member };
     }
 
     /// <summary>Returns the images that <c>kubeadm config images list</c> prints on a host.</summary>

@@ -33,7 +33,7 @@ internal abstract class HostPhase
     /// <summary>Inspects the host again and applies the changes.</summary>
     public abstract Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
-    /// <summary>Returns the differences between a host and the desired state of this phase. Has no side effects.</summary>
+    /// <summary>Returns the differences between a host and the desired state of this phase.</summary>
     public abstract IEnumerable<EtcdDifference> Compare(MemberDifferences host);
 }
 

@@ -9,7 +9,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Computes the differences between one host and the topology from a single inspection. Has no side effects.</summary>
+/// <summary>Computes the differences between one host and the topology from a single inspection.</summary>
 internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expected, DateTimeOffset now)
 {
     private const string Absent = "absent";

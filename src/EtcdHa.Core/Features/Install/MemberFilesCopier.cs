@@ -33,7 +33,7 @@ internal static class MemberFilesCopier
         };
     }
 
-    /// <summary>Returns the changes that <see cref="CopyAsync"/> would make. Has no side effects.</summary>
+    /// <summary>Returns the changes that <see cref="CopyAsync"/> would make.</summary>
     /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>, or <c>HostCaNotStaged</c> if the host has a CA but the staging
     /// folder has none yet.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state)

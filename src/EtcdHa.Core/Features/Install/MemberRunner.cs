@@ -52,7 +52,7 @@ internal sealed class MemberRunner(
     }
 
     private Task RunInParallelAsync(bool startsEtcd, CancellationToken cancellationToken) => ParallelHosts.ForEachHostAsync(
-        request.Members.Except(RollingMembers).Where(m => !failures.Has(m)),
+        request.Members.Except(RollingMembers).Where(m => !failures.Contains(m)),
         context.Settings.ThrottleLimit,
         failures.Events with { HostFailed = Abandon },
         async (member, token) =>

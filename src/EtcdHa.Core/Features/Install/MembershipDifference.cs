@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>A difference between the members of a running cluster and the members of a topology.</summary>
 internal sealed record MembershipDifference(EtcdMember Member, string Target, string Expected, string Actual)
 {
-    /// <summary>Returns the membership differences. Has no side effects.</summary>
+    /// <summary>Returns the membership differences.</summary>
     /// <param name="anyone">The member to report a difference under if the difference concerns no member of the topology.</param>
     /// <param name="members">The cluster's member list; null if it could not be read.</param>
     public static IEnumerable<MembershipDifference> Find(

@@ -4,7 +4,7 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Builds the steps of a plan from the inspected hosts. Has no side effects.</summary>
+/// <summary>Builds the steps of a plan from the inspected hosts.</summary>
 internal sealed class PlanBuilder(
     EtcdTopology topology, IReadOnlyList<MemberChanges> hosts, IReadOnlyDictionary<string, EtcdQuorumDecision> decisions)
 {

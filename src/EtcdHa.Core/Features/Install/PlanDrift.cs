@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
 /// Compares a saved plan with a fresh plan for the same topology and settings. The saved plan is not trusted, because its file may have
-/// been edited, so every value that can be recomputed must match. Has no side effects.
+/// been edited, so every value that can be recomputed must match.
 /// </summary>
 internal static class PlanDrift
 {

@@ -73,7 +73,7 @@ internal static class StaticPodInstaller
             HostEtcd.ManifestQuery, DataDirectoryState.Query(target.Topology, target.Member),
         ];
 
-    /// <summary>Returns the changes needed to start the member. Has no side effects.</summary>
+    /// <summary>Returns the changes needed to start the member.</summary>
     /// <param name="manifest">The manifest to install; null to generate it with EtcdHa.</param>
     /// <exception cref="EtcdHostException"><c>MemberStopped</c>, and those of <see cref="StaleData.Decide"/>.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, HostAnswer answer, string? manifest = null)
@@ -85,9 +85,9 @@ internal static class StaticPodInstaller
 
         string desired = InitialClusterState.For(target.Topology, manifest ?? EtcdManifest.Write(target.Topology, target.Member));
         string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
-        string wanted = target.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
+        string effective = target.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
         return StaleData.Decide(
-            target, StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, wanted), answer.State), answer);
+            target, StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, effective), answer.State), answer);
     }
 
     /// <param name="answer">The query results, which must include the state of the kubelet unit.</param>

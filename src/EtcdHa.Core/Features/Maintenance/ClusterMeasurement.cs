@@ -31,7 +31,7 @@ internal static class ClusterMeasurement
             .DistinctBy(m => m.Id).ToDictionary(m => m.Id, m => m.Name);
         return [.. members.Zip(pages).SelectMany(m => m.Second is null ? [] : Rows(topology, m.First, m.Second, names))];
 
-        Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> report) => Task.WhenAll(members.Select(async (member, i) =>
+        Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> onFailure) => Task.WhenAll(members.Select(async (member, i) =>
         {
             try
             {
@@ -39,7 +39,7 @@ internal static class ClusterMeasurement
             }
             catch (EtcdHaException e)
             {
-                report(member, e);
+                onFailure(member, e);
                 return null;
             }
         }));

@@ -149,8 +149,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         long free = await session.QueryAsync(query, cancellationToken);
         if (free < needed)
         {
-            (string has, string needs) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));
-            throw new EtcdClusterException(EtcdError.DefragmentationDiskSpaceInsufficient, member.Name, path, has, needs) { Subject = member };
+            (string freeText, string neededText) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));
+            throw new EtcdClusterException(EtcdError.DefragmentationDiskSpaceInsufficient, member.Name, path, freeText, neededText) { Subject = member };
         }
     }
 

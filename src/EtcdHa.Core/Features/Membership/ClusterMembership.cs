@@ -305,10 +305,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             {
                 HostSession session = await context.Hosts.OpenAsync(other, token);
                 RemoteOutput answer = await session.RunAsync("test a connection", script, TimeSpan.FromSeconds(30), token);
-                CheckResult path = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
-                if (path.Severity == EtcdCheckSeverity.Error)
+                CheckResult reachability = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
+                if (reachability.Severity == EtcdCheckSeverity.Error)
                 {
-                    throw new EtcdHostException(EtcdError.PreflightFailed, session.HostName, $"{path.Finding}. {path.Remedy}") { Subject = other };
+                    throw new EtcdHostException(EtcdError.PreflightFailed, session.HostName, $"{reachability.Finding}. {reachability.Remedy}") { Subject = other };
                 }
             },
             cancellationToken);
@@ -335,15 +335,15 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         {
             ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
             EtcdQuorumMember? found = view.Find(Member);
-            ulong has = found?.Health?.RaftIndex ?? 0;
+            ulong raftIndex = found?.Health?.RaftIndex ?? 0;
             ulong desired = view.Quorum.Members.Max(m => m.Health?.RaftIndex) ?? 0;
-            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && has + MaxLag(desired) >= desired))
+            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && raftIndex + MaxLag(desired) >= desired))
             {
                 return found;
             }
 
             string how = found?.Health is { Healthy: true }
-                ? string.Create(CultureInfo.InvariantCulture, $"{has} of {desired} entries, {100 * has / Math.Max(1, desired)} %")
+                ? string.Create(CultureInfo.InvariantCulture, $"{raftIndex} of {desired} entries, {100 * raftIndex / Math.Max(1, desired)} %")
                 : found?.Reason ?? "the member is not in etcd's member list";
             context.Events.Progress(Member, $"Waiting for the member to catch up: {how}");
             if (!await poll.NextAsync(cancellationToken))

@@ -25,14 +25,14 @@ internal static class ClockCheck
     {
         TimeSpan skew = sample.Offset - median;
         TimeSpan certain = skew.Duration() - sample.Uncertainty;
-        string reported = hosts == 1
+        string finding = hosts == 1
             ? "not compared, because only one host was inspected"
             : $"{DescribeSkew(skew)} the median of {hosts} hosts, accurate to {Seconds(sample.Uncertainty)}";
         const string Remedy = "Synchronize all hosts with chrony or systemd-timesyncd: "
             + "run timedatectl set-ntp true, then check with timedatectl.";
-        yield return certain > ErrorThreshold ? Error(EtcdHostCheckKind.Clock, reported, Remedy) with { Value = skew }
-            : certain > WarningThreshold ? Warn(EtcdHostCheckKind.Clock, reported, Remedy) with { Value = skew }
-            : Pass(EtcdHostCheckKind.Clock, reported, skew);
+        yield return certain > ErrorThreshold ? Error(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew }
+            : certain > WarningThreshold ? Warn(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew }
+            : Pass(EtcdHostCheckKind.Clock, finding, skew);
         if (sample.Offset.Duration() - sample.Uncertainty > ErrorThreshold)
         {
             yield return Warn(

@@ -12,17 +12,17 @@ internal sealed record ClockSample(TimeSpan Offset, TimeSpan Uncertainty)
 
     /// <param name="times">The times that the host printed, such as <c>1764150000.123456789</c>. BusyBox prints no fraction.</param>
     /// <returns>The sample; null if the host reported no time.</returns>
-    public static ClockSample? Of(DateTimeOffset requested, DateTimeOffset answered, IReadOnlyList<string> times)
+    public static ClockSample? Of(DateTimeOffset sent, DateTimeOffset answered, IReadOnlyList<string> times)
     {
         if (times.Count == 0 || Read(times[0]) is not { } first || Read(times[^1]) is not { } last)
         {
             return null;
         }
 
-        TimeSpan onTheWay = answered - requested - (last.Time - first.Time);
+        TimeSpan networkTime = answered - sent - (last.Time - first.Time);
         TimeSpan rounded = first.HasFraction ? TimeSpan.Zero : TimeSpan.FromSeconds(0.5);
-        TimeSpan uncertainty = TimeSpan.FromTicks(Math.Max(0, onTheWay.Ticks / 2)) + rounded;
-        return new(TimeSpan.FromTicks((first.Time - requested + (last.Time - answered)).Ticks / 2), uncertainty);
+        TimeSpan uncertainty = TimeSpan.FromTicks(Math.Max(0, networkTime.Ticks / 2)) + rounded;
+        return new(TimeSpan.FromTicks((first.Time - sent + (last.Time - answered)).Ticks / 2), uncertainty);
     }
 
     private static (DateTimeOffset Time, bool HasFraction)? Read(string text)

@@ -33,8 +33,8 @@ internal static class DiskLatencyCheck
         fill "$sync" || { sync=fsync; fill "$sync"; }
         is_fast() {
             for first in 0 10 20 30 40 50 60 70 80 90; do
-                said=$(dd if=/dev/zero of="$probe/log" bs=2300 count=10 seek="$first" conv=notrunc oflag=dsync 2>&1) || return 1
-                case $said in *'copied, 0.00'* | *'copied, '*e-0*) ;; *) return 1 ;; esac
+                tool_output=$(dd if=/dev/zero of="$probe/log" bs=2300 count=10 seek="$first" conv=notrunc oflag=dsync 2>&1) || return 1
+                case $tool_output in *'copied, 0.00'* | *'copied, '*e-0*) ;; *) return 1 ;; esac
             done
         }
         if {{(isVerdictEnough ? "is_fast" : "false")}}; then echo 'latency-low|'; exit 0; fi
@@ -59,11 +59,11 @@ internal static class DiskLatencyCheck
         }
 
         double percentile = Within(0.99), ninety = Within(0.9);
-        string reported = FormattableString.Invariant(
+        string finding = FormattableString.Invariant(
             $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, 90 % within {ninety:0.0} ms");
-        CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, reported, Remedy(percentile))
-            : percentile > Slow.TotalMilliseconds ? Warn(Kind, reported, Remedy(percentile))
-            : Pass(Kind, reported);
+        CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, finding, Remedy(percentile))
+            : percentile > Slow.TotalMilliseconds ? Warn(Kind, finding, Remedy(percentile))
+            : Pass(Kind, finding);
         return result with { Value = TimeSpan.FromMilliseconds(percentile) };
 
         double Within(double share) => times[(int)Math.Ceiling(share * times.Length) - 1];

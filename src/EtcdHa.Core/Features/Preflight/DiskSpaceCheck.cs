@@ -43,20 +43,20 @@ internal sealed class DiskSpaceCheck : IHostCheck
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.DiskSpace;
         bool isData = path == subject.Topology.DataDirectory;
-        (long needed, long desired) = isData ? (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member))
+        (long needed, long recommended) = isData ? (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member))
             : path == KubeletDirectory ? (16 * MiB, 512 * MiB)
             : (4 * MiB, 16 * MiB);
-        string reported = $"{path} has {Size(free)}" + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
-        string room = $"Free up space on the file system of {path}";
+        string finding = $"{path} has {Size(free)}" + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
+        string freeSpaceRemedy = $"Free up space on the file system of {path}";
         CheckResult result = free + held < needed || inodes < InodeErrorThreshold
-            ? Error(Kind, $"{reported}; at least {Size(needed)} and {InodeErrorThreshold} inodes are required", $"{room}.")
+            ? Error(Kind, $"{finding}; at least {Size(needed)} and {InodeErrorThreshold} inodes are required", $"{freeSpaceRemedy}.")
             : inodes < InodeWarningThreshold
-                ? Warn(Kind, $"{reported}: low on inodes", $"Remove files from the file system of {path}, or re-create it with more inodes.")
-            : free + held >= desired ? Pass(Kind, reported)
+                ? Warn(Kind, $"{finding}: low on inodes", $"Remove files from the file system of {path}, or re-create it with more inodes.")
+            : free + held >= recommended ? Pass(Kind, finding)
             : isData ? Warn(
-                Kind, $"{reported}; {Size(desired)} is recommended (three times etcd's quota, for the database, snapshots and defragmentation)",
-                $"{room}, or lower {EtcdQuota.Flag}.")
-            : Warn(Kind, $"{reported}; {Size(desired)} is recommended", $"{room}.");
+                Kind, $"{finding}; {Size(recommended)} is recommended (three times etcd's quota, for the database, snapshots and defragmentation)",
+                $"{freeSpaceRemedy}, or lower {EtcdQuota.Flag}.")
+            : Warn(Kind, $"{finding}; {Size(recommended)} is recommended", $"{freeSpaceRemedy}.");
         return result with { Value = free };
     }
 

@@ -24,22 +24,22 @@ internal static class HostPreflight
         CancellationToken cancellationToken)
     {
         EtcdImage.For(topology);
-        HostPreflightRun[] examinations = [.. hosts.Select(h => new HostPreflightRun(
+        HostPreflightRun[] runs = [.. hosts.Select(h => new HostPreflightRun(
             h, new(topology, h.Member, h.HostName, h.Expected, options, clock.GetUtcNow()), NewMarker(), clock))];
         try
         {
             progress("inspecting the hosts");
-            await Task.WhenAll(examinations.Select(e => e.ObserveAsync(cancellationToken)));
+            await Task.WhenAll(runs.Select(e => e.ObserveAsync(cancellationToken)));
             progress("testing connections and disk latency");
-            await Task.WhenAll(examinations.Select(e => e.ProbeAsync(
-                Ports(e, examinations).Select(other => (other.Host.Subject.Member, other.Port)), cancellationToken)));
+            await Task.WhenAll(runs.Select(e => e.ProbeAsync(
+                Ports(e, runs).Select(other => (other.Host.Subject.Member, other.Port)), cancellationToken)));
         }
         finally
         {
-            await Task.WhenAll(examinations.Select(e => e.StopListenerAsync(cancellationToken.IsCancellationRequested)));
+            await Task.WhenAll(runs.Select(e => e.StopListenerAsync(cancellationToken.IsCancellationRequested)));
         }
 
-        return [.. Rows(examinations)];
+        return [.. Rows(runs)];
     }
 
     private static string NewMarker() => "etcdha-preflight-" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
@@ -48,15 +48,15 @@ internal static class HostPreflight
     private static IEnumerable<(HostPreflightRun Host, int Port)> Ports(HostPreflightRun of, IEnumerable<HostPreflightRun> all)
         => all.Where(e => e != of).SelectMany(e => TemporaryListener.Ports(e.Subject), (e, port) => (e, port));
 
-    private static IEnumerable<EtcdHostCheck> Rows(HostPreflightRun[] examinations)
+    private static IEnumerable<EtcdHostCheck> Rows(HostPreflightRun[] runs)
     {
-        IReadOnlyList<CheckResult?> images = ImageCheck.WarnOnDigestMismatch([.. examinations.Select(e => e.Image())]);
-        HostPreflightRun[] reported = [.. examinations.Where(e => e.Inspection is not null)];
-        var clocks = reported.Zip(ClockCheck.Evaluate([.. reported.Select(e => e.Clock)])).ToDictionary();
-        return examinations.Zip(images).SelectMany(p =>
+        IReadOnlyList<CheckResult?> images = ImageCheck.WarnOnDigestMismatch([.. runs.Select(e => e.Image())]);
+        HostPreflightRun[] inspected = [.. runs.Where(e => e.Inspection is not null)];
+        var clocks = inspected.Zip(ClockCheck.Evaluate([.. inspected.Select(e => e.Clock)])).ToDictionary();
+        return runs.Zip(images).SelectMany(p =>
         {
             (HostPreflightRun host, CheckResult? image) = p;
-            IEnumerable<ReachableEndpoint> endpoints = Ports(host, examinations)
+            IEnumerable<ReachableEndpoint> endpoints = Ports(host, runs)
                 .Select(other => new ReachableEndpoint(other.Host.Subject.Member, other.Port, other.Host.IsListening(other.Port)));
             CheckResult?[] results = [.. host.Evaluate(endpoints), .. clocks.GetValueOrDefault(host, []), image];
             return results.OfType<CheckResult>().OrderByDescending(r => r.Severity).ThenBy(r => r.Check).Select(r => Row(host.Subject, r));

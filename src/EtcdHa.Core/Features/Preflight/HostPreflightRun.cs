@@ -47,11 +47,11 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
             new(TemporaryListener.Script(subject, marker)),
             new(ClockSample.Script("last")),
         ];
-        DateTimeOffset requested = clock.GetUtcNow();
+        DateTimeOffset sent = clock.GetUtcNow();
         try
         {
             Inspection = await session.QueryAsync(queries, cancellationToken, mayFail: true, host.Known);
-            Clock = ClockSample.Of(requested, clock.GetUtcNow(), Inspection.Values("clock"));
+            Clock = ClockSample.Of(sent, clock.GetUtcNow(), Inspection.Values("clock"));
         }
         catch (EtcdHaException e)
         {

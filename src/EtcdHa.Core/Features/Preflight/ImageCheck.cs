@@ -19,9 +19,9 @@ internal static class ImageCheck
     private const string Sandbox = "sandbox-";
 
     /// <summary>Returns the script for an inspected host; empty if the host has no usable container tool.</summary>
-    public static string Script(PreflightSubject subject, HostAnswer look)
+    public static string Script(PreflightSubject subject, HostAnswer inspection)
     {
-        if (ToolOf(subject, look) is not { Tool: { } tool } found)
+        if (ToolOf(subject, inspection) is not { Tool: { } tool } found)
         {
             return "";
         }
@@ -32,9 +32,9 @@ internal static class ImageCheck
             : script;
     }
 
-    public static CheckResult Evaluate(PreflightSubject subject, HostAnswer look, RemoteAnswer answer)
+    public static CheckResult Evaluate(PreflightSubject subject, HostAnswer inspection, RemoteAnswer answer)
     {
-        (ImageTool? tool, _, EtcdHostException? failure) = ToolOf(subject, look);
+        (ImageTool? tool, _, EtcdHostException? failure) = ToolOf(subject, inspection);
         string image = EtcdImage.For(subject.Topology);
         CheckResult result = failure is { Id: EtcdError.ImageToolNotFound }
                 ? CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning }
@@ -46,8 +46,8 @@ internal static class ImageCheck
     /// <summary>
     /// Evaluates the sandbox image. Returns no result if the image name is unknown or the host has no usable container tool.
     /// </summary>
-    public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer look, RemoteAnswer answer)
-        => ToolOf(subject, look) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
+    public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer inspection, RemoteAnswer answer)
+        => ToolOf(subject, inspection) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
             ? [Evaluate(
                 EtcdHostCheckKind.SandboxImage, tool, image, answer, Sandbox,
                 $"configure the runtime to use a reachable registry ({runtime.SandboxSetting}) and restart the runtime") with
@@ -64,7 +64,7 @@ internal static class ImageCheck
         """.ReplaceLineEndings("\n");
 
     private static CheckResult Evaluate(
-        EtcdHostCheckKind kind, ImageTool tool, string image, RemoteAnswer answer, string prefix, string wayOut)
+        EtcdHostCheckKind kind, ImageTool tool, string image, RemoteAnswer answer, string prefix, string remedy)
     {
         string? found = answer.Value(prefix + "image")?.Trim();
         if (found is null or not "")
@@ -80,9 +80,9 @@ internal static class ImageCheck
             ["0", _] => Inform(
                 kind, $"{absent}: the kubelet will pull it before etcd starts; {host}:{port} is reachable",
                 "Run Install-EtcdImage to pull the image in advance."),
-            [not "no-tool" and var code, var said] => Warn(
-                kind, $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.DescribeFailure(code, said)})",
-                $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. Otherwise, {wayOut}."),
+            [not "no-tool" and var code, var output] => Warn(
+                kind, $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.DescribeFailure(code, output)})",
+                $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. Otherwise, {remedy}."),
             _ => Warn(
                 kind, $"{absent}: the kubelet has to pull it before etcd starts",
                 "Run Install-EtcdImage to pull the image in advance and test the connection to the registry."),
@@ -112,11 +112,11 @@ internal static class ImageCheck
             : r)];
     }
 
-    private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(PreflightSubject subject, HostAnswer look)
+    private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(PreflightSubject subject, HostAnswer inspection)
     {
         try
         {
-            KubeletFacts facts = look.Of(KubeletFacts.Query);
+            KubeletFacts facts = inspection.Of(KubeletFacts.Query);
             (ImageTool tool, ObservedRuntime? runtime) = ImagePuller.Choose(subject, facts, []);
             return (tool, runtime, null);
         }

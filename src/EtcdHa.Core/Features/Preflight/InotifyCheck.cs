@@ -26,9 +26,9 @@ internal sealed class InotifyCheck : IHostCheck
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Inotify;
         const string Remedy = "Run sysctl -w fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288, "
             + "and add both settings to a file in /etc/sysctl.d.";
-        long[] reported = [.. answer.Rows("inotify", 4).Take(1).SelectMany(fields => fields)
+        long[] numbers = [.. answer.Rows("inotify", 4).Take(1).SelectMany(fields => fields)
             .Select(f => long.TryParse(f, NumberStyles.AllowLeadingWhite, CultureInfo.InvariantCulture, out long number) ? number : -1)];
-        if (reported is not [>= 0 and var instances, >= 0 and var used, >= 0 and var watches, >= 0 and var cgroups])
+        if (numbers is not [>= 0 and var instances, >= 0 and var used, >= 0 and var watches, >= 0 and var cgroups])
         {
             yield return Unknown(Kind, "its inotify limits");
             yield break;

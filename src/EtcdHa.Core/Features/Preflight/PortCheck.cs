@@ -25,7 +25,7 @@ internal sealed class PortCheck : IHostCheck
                 "/proc/$pid/cgroup" 2>/dev/null | head -n 1)
             user=$(uid "$pid")
             arguments=$({ tr '\000' '\n' < "/proc/$pid/cmdline"; } 2>/dev/null) || continue
-            # It has ended meanwhile, and what was read of it is nothing.
+            # The command line is empty if the process has exited in the meantime.
             [ -n "$arguments" ] || continue
             printf 'process|%s|%s|%s\n' "$pid" "$unit" "$program"
             [ "$program" = etcd ] || continue
@@ -74,9 +74,9 @@ internal sealed class PortCheck : IHostCheck
         PodVolumes? volumes = answer.Of(HostEtcd.ManifestQuery) is { } manifest ? ObservedPod.Read(manifest)?.Volumes : null;
         foreach (string[] fields in answer.Rows("process", 3))
         {
-            string? Told(string what) => etcds[fields[0]].LastOrDefault(f => f[1] == what)?[2];
+            string? FieldOf(string what) => etcds[fields[0]].LastOrDefault(f => f[1] == what)?[2];
             (string id, string unit, string program) = (fields[0], fields[1], fields[2]);
-            (string? user, string? name, string? data) = (Told("user"), Told("name"), Told("data-dir"));
+            (string? user, string? name, string? data) = (FieldOf("user"), FieldOf("name"), FieldOf("data-dir"));
             data = data is null ? null : volumes?.HostPath(data) ?? data;
             bool isEtcd = program == "etcd";
             yield return new(

@@ -35,8 +35,8 @@ internal static class PreflightFunctions
             elif command -v python3 >/dev/null; then set -- python3 -c "$python" "$1" "$2"
             elif command -v nc >/dev/null; then set -- nc -z "$1" "$2"
             else printf 'no-tool|'; return 0; fi
-            said=$(timeout {{ConnectSeconds}} "$@" 2>&1) && code=0 || code=$?
-            printf '%s|%s' "$code" "${said:+$(printf '%s\n' "$said" | sed '/Invalid argument$/d' | last_line)}"
+            tool_output=$(timeout {{ConnectSeconds}} "$@" 2>&1) && code=0 || code=$?
+            printf '%s|%s' "$code" "${tool_output:+$(printf '%s\n' "$tool_output" | sed '/Invalid argument$/d' | last_line)}"
         }
 
         """;

@@ -34,37 +34,37 @@ internal static class ReachabilityCheck
     private static CheckResult Of(string[]? answer, EtcdMember from, ReachableEndpoint to)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Reachability;
-        if (answer is not [_, var code, var said])
+        if (answer is not [_, var code, var output])
         {
             return Unknown(Kind, $"whether it can reach {to.Name}");
         }
 
-        bool isRefused = said.Contains("refused", StringComparison.OrdinalIgnoreCase);
+        bool isRefused = output.Contains("refused", StringComparison.OrdinalIgnoreCase);
         string open = $"Open TCP port {to.Port} on {to.Member.Name} ({to.Member.Address}) for {from.Name} ({from.Address}), "
             + "in the firewalls of both hosts and between them.";
         return code == "0" ? Pass(Kind, $"{to.Name} accepts connections")
             : code == "no-tool" ? Inform(Kind, "not tested: the host has no bash, python3 or nc")
             : to.IsListening is null ? Inform(Kind, $"{to.Name} did not respond, and its host could not be inspected")
-            : IsTimeout(code, said)
+            : IsTimeout(code, output)
                 ? Error(
                     Kind, $"{to.Name} did not respond within {PreflightFunctions.ConnectSeconds} s: packets are being dropped", open)
             : isRefused && to.IsListening == false
                 ? Inform(Kind, $"not tested: nothing listens on {to.Name}, and no temporary listener was started")
             : isRefused ? Error(Kind, $"{to.Name} refused the connection although a process is listening: a firewall rejects it", open)
             : Error(
-                Kind, $"{to.Name} cannot be reached: {Reason(said)}",
+                Kind, $"{to.Name} cannot be reached: {Reason(output)}",
                 "The host has no route to the member or cannot resolve its name. Check with ip route get and getent hosts on the host.");
     }
 
     /// <summary>Returns a description of why a connection failed.</summary>
-    public static string DescribeFailure(string code, string said)
-        => IsTimeout(code, said) ? $"no response within {PreflightFunctions.ConnectSeconds} s" : Reason(said);
+    public static string DescribeFailure(string code, string output)
+        => IsTimeout(code, output) ? $"no response within {PreflightFunctions.ConnectSeconds} s" : Reason(output);
 
     /// <summary>
     /// Returns the text after the last colon, such as the reason in "mkdir: cannot create directory 'x': Permission denied".
     /// </summary>
-    public static string Reason(string said) => said[(said.LastIndexOf(": ", StringComparison.Ordinal) is >= 0 and int at ? at + 2 : 0)..];
+    public static string Reason(string output) => output[(output.LastIndexOf(": ", StringComparison.Ordinal) is >= 0 and int at ? at + 2 : 0)..];
 
-    private static bool IsTimeout(string code, string said)
-        => code is "124" or "143" || said.Contains("timed out", StringComparison.OrdinalIgnoreCase);
+    private static bool IsTimeout(string code, string output)
+        => code is "124" or "143" || output.Contains("timed out", StringComparison.OrdinalIgnoreCase);
 }

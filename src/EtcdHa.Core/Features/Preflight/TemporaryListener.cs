@@ -26,12 +26,12 @@ internal static class TemporaryListener
             if command -v "$program" >/dev/null; then break; else program=; fi
         done
         if [ -z "$program" ]; then echo 'listener-missing|'; exit 0; fi
-        look() {
+        read_sockets() {
             taken=$(sed -En 's/.*: ({{Address(subject.Member)}}|0{8}|0{32})(:.{4}) [0-9A-F]*:0000 0A .*/\2/p' \
                 /proc/net/tcp /proc/net/tcp6 2>/dev/null) || :
         }
         is_taken() { case $taken in *":$(printf %04X "$1")"*) ;; *) return 1 ;; esac; }
-        look
+        read_sockets
         set -f
         options= ports=
         for port in {{PosixShell.Join(Ports(subject).Select(p => p.ToString(CultureInfo.InvariantCulture)))}}; do
@@ -41,7 +41,7 @@ internal static class TemporaryListener
         echo 'listener-started|'
         setsid timeout {{(int)MaxLifetime.TotalSeconds}} "$program" --accept $options /bin/true {{marker}} </dev/null >/dev/null 2>&1 3<&- &
         tries=0
-        while [ "$tries" -lt 100 ] && kill -0 $! 2>/dev/null && ! is_taken "${ports##* }"; do tries=$((tries + 1)); sleep 0.02; look; done
+        while [ "$tries" -lt 100 ] && kill -0 $! 2>/dev/null && ! is_taken "${ports##* }"; do tries=$((tries + 1)); sleep 0.02; read_sockets; done
         for port in $ports; do if is_taken "$port"; then printf 'listener|%s\n' "$port"; fi; done
 
         """;

@@ -24,17 +24,17 @@ internal sealed class WritablePathCheck : IHostCheck
             if [ "$as $place" != "${tried-}" ]; then
                 probe=$place/.etcdha.$id tried="$as $place"
                 try='mkdir -- "$1" || exit; printf x > "$1/probe"; code=$?; rm -rf -- "$1"; exit "$code"'
-                if said=$($as sh -c "$try" sh "$probe" 2>&1); then said=; else said=$(printf '%s\n' "${said:-failed}" | last_line); fi
+                if tool_output=$($as sh -c "$try" sh "$probe" 2>&1); then tool_output=; else tool_output=$(printf '%s\n' "${tool_output:-failed}" | last_line); fi
                 probe=
             fi
-            printf 'writable|%s|%s\n' "$said" "$2"
+            printf 'writable|%s|%s\n' "$tool_output" "$2"
         }
         for path in {{PosixShell.Join(Paths(subject))}}; do
             case $path in '~') as=as_user; writable "$home" "$path"; as= ;; *) writable "$path" "$path" ;; esac
         done
         if [ -d {{EtcdTopology.DefaultManifestDirectory}} ]; then
-            if env test -w {{EtcdTopology.DefaultManifestDirectory}}; then said=; else said='Read-only file system'; fi
-            printf 'writable|%s|%s\n' "$said" {{EtcdTopology.DefaultManifestDirectory}}
+            if env test -w {{EtcdTopology.DefaultManifestDirectory}}; then tool_output=; else tool_output='Read-only file system'; fi
+            printf 'writable|%s|%s\n' "$tool_output" {{EtcdTopology.DefaultManifestDirectory}}
         fi
         """.ReplaceLineEndings("\n"));
 
@@ -55,14 +55,14 @@ internal sealed class WritablePathCheck : IHostCheck
         }
     }
 
-    private static CheckResult OfAnswer(string path, string user, string said)
+    private static CheckResult OfAnswer(string path, string user, string output)
     {
-        if (said.Length == 0)
+        if (output.Length == 0)
         {
             return Pass(EtcdHostCheckKind.WritablePath, $"{path} is writable");
         }
 
-        string reason = ReachabilityCheck.Reason(said);
+        string reason = ReachabilityCheck.Reason(output);
         bool isDenied = reason.Contains("denied", StringComparison.OrdinalIgnoreCase)
             || reason.Contains("not permitted", StringComparison.OrdinalIgnoreCase);
         return Error(

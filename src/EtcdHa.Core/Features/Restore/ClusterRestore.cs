@@ -266,8 +266,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // Computes the cluster ID in advance, so that a member that later loses its data does not bootstrap a separate cluster.
     private static EtcdTopology Bootstrapped(EtcdTopology topology, string token)
     {
-        EtcdTopology founding = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
-        return founding with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(founding)) };
+        EtcdTopology restored = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
+        return restored with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(restored)) };
     }
 
     // Returns null if there is no interrupted restore of the same source that can be resumed.

@@ -81,7 +81,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
             ? $"Start the {(unreachable.Length == 1 ? "host" : "hosts")} of {string.Join(", ", unreachable)}, or fix the network."
             : $"Start etcd on {string.Join(", ", targets.Select(s => s.Member.Name))} with the existing data.",
         Source = string.Join(", ", targets.Select(s => s.Member.Name)),
-        AvailableData = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.Has(context.Topology)}")),
+        AvailableData = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.DescribeData(context.Topology)}")),
         Command = targets.Any(s => s.Data is null) ? "" : "$topology | Install-EtcdCluster",
     };
 
@@ -125,12 +125,12 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
     private EtcdRecoveryOption Unusable(MemberData target) => Of(target, EtcdRecoveryMethod.None);
 
-    private EtcdRecoveryOption Of(MemberData target, EtcdRecoveryMethod path) => new()
+    private EtcdRecoveryOption Of(MemberData target, EtcdRecoveryMethod method) => new()
     {
         Topology = context.Topology,
-        Method = path,
+        Method = method,
         Source = target.Member.Name,
-        AvailableData = target.Has(context.Topology),
+        AvailableData = target.DescribeData(context.Topology),
         Revision = target.Position?.Revision,
         Index = target.Position?.Index,
         Term = target.Position?.Term,
@@ -158,7 +158,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
         public bool IsUnreachable => Data is null && Obstacle is null;
 
-        public string Has(EtcdTopology topology) => Obstacle is not null ? $"{Obstacle.Message} {Obstacle.RecommendedAction}"
+        public string DescribeData(EtcdTopology topology) => Obstacle is not null ? $"{Obstacle.Message} {Obstacle.RecommendedAction}"
             : Data is null ? $"the host does not answer ({Reason})"
             : DataOwnership.Of(topology, Member, Data).Text is { Length: > 0 } text ? text
             : "no data";

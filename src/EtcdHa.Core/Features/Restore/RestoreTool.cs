@@ -31,7 +31,7 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanBum
             throw Missing($"the host has none of these tools: {string.Join(", ", ImageTool.Names.Where(name => name != "crictl"))}");
         }
 
-        string look = functions + """
+        string findScript = functions + """
             for program in etcdutl etcdctl; do
                 if help=$(run "$program" snapshot restore --help 2>&1); then
                     printf 'program|%s\n' "$program"
@@ -42,7 +42,7 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanBum
             printf '%s\n' "$help" >&2
 
             """.ReplaceLineEndings("\n");
-        RemoteOutput answer = await session.RunAsync("find etcd's restore tool", look, QueryTimeout, cancellationToken, repeatable: true);
+        RemoteOutput answer = await session.RunAsync("find etcd's restore tool", findScript, QueryTimeout, cancellationToken, repeatable: true);
         return answer.ThrowIfFailed().Answer.Value("program") is { } program
             ? new(functions, program, answer.Answer.Value("bump") is not null)
             : throw Missing(RemoteText.LastLines(answer.ErrorOutput.Span));

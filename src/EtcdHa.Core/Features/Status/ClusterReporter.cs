@@ -25,12 +25,12 @@ internal sealed class ClusterReporter(ClusterContext context)
         ReportOrigin origin,
         CancellationToken cancellationToken)
     {
-        Task<IReadOnlyList<EtcdEndpointHealth>>? asking = queryHealth?.Invoke(cancellationToken);
+        Task<IReadOnlyList<EtcdEndpointHealth>>? healthQuery = queryHealth?.Invoke(cancellationToken);
         IReadOnlyList<ReportedHost> seen = await ObserveAsync(request, cancellationToken);
         (EtcdPlan? pending, string? problem) = await CompareAsync(request, seen, cancellationToken);
         EtcdBackupSchedule? schedule = request.Topology.BackupSchedule is null
             ? null : await BackupSchedule.ObserveAsync(request.Topology, context.Hosts, context.Clock, cancellationToken);
-        IReadOnlyList<EtcdEndpointHealth> rows = asking is null ? [] : await asking;
+        IReadOnlyList<EtcdEndpointHealth> rows = healthQuery is null ? [] : await healthQuery;
         return ReportBuilder.Build(
             new ReportMaterial(request.Topology, seen, rows, origin with { CreatedAt = context.Clock.GetUtcNow() })
             {

@@ -74,24 +74,24 @@ internal sealed class ClusterStatusReader(
         // Two timeouts can add up: first a member of the topology, then a member that is only in etcd's member list.
         TimeSpan memberTime = time * 0.4;
         await using var health = new EtcdClusterClient(probe, hosts, stagingPath, memberTime);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var queryLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<ClusterView> observing =
             new ClusterObserver(topology, health, hosts, clock, memberTime).ObserveAsync(topology.Members, cancellationToken);
-        Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, patience.Token);
-        Task<DateTimeOffset?> ending = health.EarliestCertificateExpiryAsync(topology, patience.Token);
+        Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, queryLimit.Token);
+        Task<DateTimeOffset?> ending = health.EarliestCertificateExpiryAsync(topology, queryLimit.Token);
 
         // The backup and control plane checks get most of the time, because an unchecked host makes the cluster Degraded.
         TimeSpan hostTime = time * 0.8;
         using var hostLimit = new CancellationTokenSource(hostTime);
         Task<EtcdBackupSchedule?> saving = topology.BackupSchedule is null
-            ? ScheduleAsync(topology, hosts, patience.Token, cancellationToken)
+            ? ScheduleAsync(topology, hosts, queryLimit.Token, cancellationToken)
             : ScheduleAsync(topology, allHosts, hostLimit.Token, cancellationToken);
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
         // Firewalls often drop traffic to the peer port, and a host can be down. So the optional checks get little extra time.
         await Task.WhenAny(observing);
-        patience.CancelAfter(time * 0.1);
+        queryLimit.CancelAfter(time * 0.1);
         await Task.WhenAll(observing, ending, saving, forcing, controlPlane);
         EtcdQuorum quorum = WithDangers(await observing, await forcing);
         EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving)];
@@ -108,10 +108,10 @@ internal sealed class ClusterStatusReader(
 
     // Hosts may have timers that were registered before topologies had a schedule.
     private async Task<EtcdBackupSchedule?> ScheduleAsync(
-        EtcdTopology topology, ClusterHosts? hosts, CancellationToken patience, CancellationToken cancellationToken)
+        EtcdTopology topology, ClusterHosts? hosts, CancellationToken queryLimit, CancellationToken cancellationToken)
     {
         EtcdBackupSchedule? schedule =
-            hosts is null ? null : await BackupSchedule.ObserveAsync(topology, hosts, clock, cancellationToken, patience);
+            hosts is null ? null : await BackupSchedule.ObserveAsync(topology, hosts, clock, cancellationToken, queryLimit);
         return topology.BackupSchedule is not null || schedule?.Interval is not null ? schedule : null;
     }
 }

@@ -13,12 +13,12 @@ internal static class ReportSummarizer
     {
         EtcdPlanStepResult[]? done = material.Run is null ? null
             : [.. material.Run.Steps.Where(s => s.Outcome == EtcdPlanStepOutcome.Done)];
-        ReportHealth[] requested = [.. report.Members.Select(m => m.Health).OfType<ReportHealth>()];
-        bool? healthy = requested.Length == 0 ? null : requested.Length == report.Members.Count && requested.All(h => h.Healthy);
+        ReportHealth[] healthResults = [.. report.Members.Select(m => m.Health).OfType<ReportHealth>()];
+        bool? healthy = healthResults.Length == 0 ? null : healthResults.Length == report.Members.Count && healthResults.All(h => h.Healthy);
         return new ReportSummary
         {
             Healthy = healthy,
-            HealthyMembers = requested.Count(h => h.Healthy),
+            HealthyMembers = healthResults.Count(h => h.Healthy),
             HostsSeen = report.Members.Count(m => m.Host.Problem is null),
             FilesValid = report.Files.Count(f => f.Right),
             Changes = done?.Length,
@@ -48,9 +48,9 @@ internal static class ReportSummarizer
 
     private static IEnumerable<ReportFinding> Findings(ClusterReport report, ReportMaterial material)
     {
-        if (material.HealthProblem is { } notQueried)
+        if (material.HealthProblem is { } healthProblem)
         {
-            yield return new(ReportSeverity.Warning, null, $"health was not checked: {notQueried}");
+            yield return new(ReportSeverity.Warning, null, $"health was not checked: {healthProblem}");
         }
 
         if (material.Run is { Outcome: not (EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged) } run)

@@ -102,12 +102,12 @@ internal static class MemberRemover
 
     private static IEnumerable<EtcdStepResult> Results(RemoteOutput answer)
     {
-        RemoteAnswer reported = answer.ThrowIfFailed().Answer;
+        RemoteAnswer removal = answer.ThrowIfFailed().Answer;
         return
         [
-            .. reported.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),
-            .. reported.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host no longer takes backups")),
-            .. reported.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the drop-in was removed")),
+            .. removal.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),
+            .. removal.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host no longer takes backups")),
+            .. removal.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the drop-in was removed")),
         ];
 
         static EtcdStepResult Result(string action, string target, EtcdChange change, string reason)

@@ -62,7 +62,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// version or the oldest running version.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
-        .FirstOrDefault(m => m is not null && Installed(view, m) is { } has && (has == Next || has == _oldest)
+        .FirstOrDefault(m => m is not null && Installed(view, m) is { } installedVersion && (installedVersion == Next || installedVersion == _oldest)
             && view.Hosts[m.Name].IsKubeletRunning);
 
     private EtcdTopology Now => view.Quorum.Topology;
@@ -126,8 +126,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             foreach (EtcdTopology hop in Hops.DistinctBy(EtcdImage.For))
             {
                 context.Events.Progress(member, "Pulling " + EtcdImage.For(hop));
-                var site = new MemberTarget(hop, member, session.HostName, stagingPath);
-                pulled.Add(await ImagePuller.PullAsync(session, site, PullTime, context.Log, token));
+                var target = new MemberTarget(hop, member, session.HostName, stagingPath);
+                pulled.Add(await ImagePuller.PullAsync(session, target, PullTime, context.Log, token));
             }
         }, cancellationToken);
 
@@ -151,7 +151,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
-                .Where(m => Installed(view, m.Member!) is { } has && has != Next && has != _oldest)
+                .Where(m => Installed(view, m.Member!) is { } installedVersion && installedVersion != Next && installedVersion != _oldest)
                 .Select(m => $"{m.Name}: {m.Reason}"),
         ];
         string[] problems =

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>
 /// Computes the upgrade path of a running cluster as a sequence of topologies, called hops. A hop starts only after all members have
-/// completed the previous hop. Has no side effects.
+/// completed the previous hop.
 /// </summary>
 internal static partial class UpgradePath
 {

@@ -22,10 +22,10 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
 
     /// <summary>The script whose output <see cref="ReadSettings"/> parses.</summary>
     public static readonly string SettingsScript = $$"""
-        tell() { printf 'backup-%s|%s\n' "$1" "$2"; }
+        print_value() { printf 'backup-%s|%s\n' "$1" "$2"; }
         if [ -f {{BackupUnits.TimerPath}} ]; then
-            tell interval "$(sed -n 's/^{{BackupUnits.IntervalSetting}}=//p' {{BackupUnits.TimerPath}})"
-            tell keep "$(sed -n 's/^keep=//p' {{BackupUnits.ScriptPath}} 2>/dev/null)"
+            print_value interval "$(sed -n 's/^{{BackupUnits.IntervalSetting}}=//p' {{BackupUnits.TimerPath}})"
+            print_value keep "$(sed -n 's/^keep=//p' {{BackupUnits.ScriptPath}} 2>/dev/null)"
         fi
 
         """.ReplaceLineEndings("\n");
@@ -33,10 +33,10 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     private static readonly string Script = SettingsScript + $$"""
         next=$(TZ=UTC systemctl show -p NextElapseUSecRealtime -- {{BackupUnits.Timer}})
         next=${next#*=}
-        [ -z "$next" ] || tell next "$(date -u -d "$next" +%Y-%m-%dT%H:%M:%SZ 2>/dev/null)"
-        tell stale-units "$(systemctl show -p NeedDaemonReload -- {{BackupUnits.Timer}} {{BackupUnits.Service}} | grep -c =yes)"
+        [ -z "$next" ] || print_value next "$(date -u -d "$next" +%Y-%m-%dT%H:%M:%SZ 2>/dev/null)"
+        print_value stale-units "$(systemctl show -p NeedDaemonReload -- {{BackupUnits.Timer}} {{BackupUnits.Service}} | grep -c =yes)"
         ! [ -f {{BackupScript.StatusPath}} ] || sed 's/^/backup-/' {{BackupScript.StatusPath}}
-        for file in {{BackupScript.Folder}}/*.db; do [ ! -f "$file" ] || tell file "$file"; done
+        for file in {{BackupScript.Folder}}/*.db; do [ ! -f "$file" ] || print_value file "$file"; done
         """.ReplaceLineEndings("\n");
 
     /// <summary>The cluster ID in the host's current data; null if the host has no data.</summary>
@@ -76,12 +76,12 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     {
         UnitState timer = answer.State.Units[BackupUnits.Timer];
         UnitState service = answer.State.Units[BackupUnits.Service];
-        bool hasSaidWhy = answer.Value("backup-code") is not (null or "0");
-        bool hasFailed = hasSaidWhy || service.ActiveState == "failed";
+        bool hasFailureCode = answer.Value("backup-code") is not (null or "0");
+        bool hasFailed = hasFailureCode || service.ActiveState == "failed";
         return new(
             timer is { ActiveState: "active", UnitFileState: "enabled" },
             hasFailed,
-            hasFailed && !hasSaidWhy ? "the last backup failed; see journalctl -u etcdha-backup" : answer.Value("backup-reason"),
+            hasFailed && !hasFailureCode ? "the last backup failed; see journalctl -u etcdha-backup" : answer.Value("backup-reason"),
             [.. answer.Values("backup-file").Select(Backup).OfType<ScheduledBackup>()])
         {
             IsLoaded = answer.Value("backup-stale-units") == "0",

@@ -16,17 +16,17 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
     /// <param name="flags">The flags of the member's etcd; null if etcd is not running.</param>
     public static IReadOnlyList<CertificateFile> OfMember(string directory, EtcdCommandLine? flags)
     {
-        string authority = flags?["trusted-ca-file"] ?? DefaultPath(directory, KubeadmCertificates.CaName, ".crt");
-        string peerCa = flags?["peer-trusted-ca-file"] ?? authority;
+        string caPath = flags?["trusted-ca-file"] ?? DefaultPath(directory, KubeadmCertificates.CaName, ".crt");
+        string peerCa = flags?["peer-trusted-ca-file"] ?? caPath;
         return
         [
-            new(KubeadmCertificates.CaName, authority, null, null),
-            .. peerCa == authority
+            new(KubeadmCertificates.CaName, caPath, null, null),
+            .. peerCa == caPath
                 ? [] : new CertificateFile[] { new(KubeadmCertificates.CaName, peerCa, null, null) },
-            Named(KubeadmCertificates.ServerName, flags?["cert-file"], flags?["key-file"], authority),
+            Named(KubeadmCertificates.ServerName, flags?["cert-file"], flags?["key-file"], caPath),
             Named(KubeadmCertificates.PeerName, flags?["peer-cert-file"], flags?["peer-key-file"], peerCa),
-            Named(KubeadmCertificates.HealthcheckClientName, null, null, authority),
-            Named(KubeadmCertificates.ApiServerClientName, null, null, authority),
+            Named(KubeadmCertificates.HealthcheckClientName, null, null, caPath),
+            Named(KubeadmCertificates.ApiServerClientName, null, null, caPath),
         ];
 
         CertificateFile Named(string name, string? certificate, string? key, string ca)
@@ -38,15 +38,15 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
     public static IReadOnlyList<CertificateFile> OfApiServer(string directory, ApiServerManifest? manifest)
     {
         const string Client = KubeadmCertificates.ApiServerClientName;
-        string authority = manifest?[ApiServerManifest.CaFileFlag] ?? DefaultPath(directory, KubeadmCertificates.CaName, ".crt");
+        string caPath = manifest?[ApiServerManifest.CaFileFlag] ?? DefaultPath(directory, KubeadmCertificates.CaName, ".crt");
         return
         [
-            new(KubeadmCertificates.CaName, authority, null, null),
+            new(KubeadmCertificates.CaName, caPath, null, null),
             new(
                 Client,
                 manifest?[ApiServerManifest.CertFileFlag] ?? DefaultPath(directory, Client, ".crt"),
                 manifest?[ApiServerManifest.KeyFileFlag] ?? DefaultPath(directory, Client, ".key"),
-                authority),
+                caPath),
         ];
     }
 

@@ -85,9 +85,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     {
         IReadOnlyList<CertificateFile> files = filesOf(null);
         HostAnswer first = await session.QueryAsync([.. queries, Query(files)], cancellationToken);
-        IReadOnlyList<CertificateFile> reported = filesOf(first);
-        HostAnswer answer = reported.SequenceEqual(files) ? first : await session.QueryAsync([Query(reported)], cancellationToken);
-        return (Read(answer, reported, profileOf), first);
+        IReadOnlyList<CertificateFile> actualFiles = filesOf(first);
+        HostAnswer answer = actualFiles.SequenceEqual(files) ? first : await session.QueryAsync([Query(actualFiles)], cancellationToken);
+        return (Read(answer, actualFiles, profileOf), first);
     }
 
     private static HostQuery Query(IReadOnlyList<CertificateFile> files)

@@ -40,14 +40,14 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
 
     /// <summary>Checks whether this host certificate is valid and was issued after the certificate in the staging folder.</summary>
     /// <param name="staged">The staging folder's certificate.</param>
-    /// <param name="authority">The host's CA file.</param>
+    /// <param name="ca">The host's CA file.</param>
     /// <param name="validity">The validity period that the staged certificate was issued with.</param>
     /// <param name="now">The current time.</param>
-    public bool Supersedes(PlacedCertificate staged, PlacedCertificate authority, TimeSpan validity, DateTimeOffset now)
+    public bool Supersedes(PlacedCertificate staged, PlacedCertificate ca, TimeSpan validity, DateTimeOffset now)
     {
         if (Document is not { } own || staged.Document is not { } other || own.Sha256 == other.Sha256 || own.NotAfter < now
             || own.CommonName != other.CommonName
-            || !CertificateDocument.ReadAll(authority.Pem).Any(ca => ca is not null && own.WhyNotSignedBy(ca) is null))
+            || !CertificateDocument.ReadAll(ca.Pem).Any(ca => ca is not null && own.WhyNotSignedBy(ca) is null))
         {
             return false;
         }

@@ -24,16 +24,16 @@ internal static class V2StoreCheck
 
     /// <summary>
     /// Returns a script that runs the check after <see cref="MoveAsideScript.Stop"/>, and installs the new manifest unless v2 data was found.
-    /// Prints <c>untold|why</c> if etcdutl fails for another reason.
+    /// Prints <c>check-failed|why</c> if etcdutl fails for another reason.
     /// </summary>
     /// <param name="data">The data directory, which the runner mounts at <c>/restore</c>.</param>
     /// <param name="log">The write-ahead log directory. If etcdutl cannot find the log, it reports no v2 data.</param>
     public static string Run(string runner, string manifest, string data, string log) => "back_at_end\n" + runner + string.Create(
         CultureInfo.InvariantCulture, $$"""
-        if ! said=$({{Program}} --data-dir /restore{{Option(data.TrimEnd('/'), log)}} 2>&1); then
-            case $said in
+        if ! tool_output=$({{Program}} --data-dir /restore{{Option(data.TrimEnd('/'), log)}} 2>&1); then
+            case $tool_output in
                 *'custom content'* | *'custom v2 content'*) exit {{HasContent}} ;;
-                *) printf 'untold|%s\n' "$(printf %s "$said" | tr '\n|' '  ')" ;;
+                *) printf 'check-failed|%s\n' "$(printf %s "$tool_output" | tr '\n|' '  ')" ;;
             esac
         fi
         { printf %s {{PosixShell.Quote(manifest)}} > "$out.new" && sync -- "$out.new"; } || { rm -f -- "$out.new"; exit 74; }

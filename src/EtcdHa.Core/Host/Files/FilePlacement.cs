@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Host.Files;
 /// <summary>Installs files together with their CA. Only files that differ are written, and a host with a different CA is refused.</summary>
 internal static class FilePlacement
 {
-    /// <summary>Returns the changes that the steps need, or throws if the host has a different CA. Has no side effects.</summary>
+    /// <summary>Returns the changes that the steps need, or throws if the host has a different CA.</summary>
     /// <param name="caPath">The path of the CA certificate among the steps.</param>
     /// <param name="refusal">The error to throw if the host has a different CA certificate; null to replace that certificate.</param>
     public static IReadOnlyList<StepChange> Decide(
@@ -14,9 +14,9 @@ internal static class FilePlacement
         IReadOnlyList<StepChange> changes = StepComparer.Compare(steps, state);
 
         // A symbolic link counts as a different CA, because the path must be a regular file.
-        const StepDifference OtherAuthority = StepDifference.Content | StepDifference.Kind;
+        const StepDifference OtherCa = StepDifference.Content | StepDifference.Kind;
         return refusal is not null
-            && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherAuthority) != 0)
+            && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherCa) != 0)
             ? throw refusal
             : changes;
     }

@@ -36,10 +36,10 @@ internal sealed class MemberFilesInspection(
         string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)
     {
         return new(
-            Functions + string.Concat(names.Select(Ask)) + $"found -L {PosixShell.Quote(root)}\nfound -P \"$home/pki\"\n",
+            Functions + string.Concat(names.Select(QueryFor)) + $"found -L {PosixShell.Quote(root)}\nfound -P \"$home/pki\"\n",
             answer => Read(answer, names));
 
-        string Ask(string name)
+        string QueryFor(string name)
         {
             string path = PosixShell.Quote(UnixPath.Join(root, name));
             string sha256 = known.GetValueOrDefault(name)?.Sha256 ?? "unknown";
@@ -52,16 +52,16 @@ internal sealed class MemberFilesInspection(
     {
         string[] keyNames = [.. names.Where(StagedFile.IsKeyPath)];
         string[] certificateNames = [.. names.Except(keyNames, StringComparer.Ordinal)];
-        string[] reported = answer.Values("crt");
+        string[] certificateRows = answer.Values("crt");
         string[] keys = answer.Values("pub");
-        bool isComplete = reported.Length == certificateNames.Length && keys.Length == keyNames.Length;
-        if (!isComplete || reported.Concat(keys.Where(k => k != Unreadable)).Any(text => !Base64.IsValid(text)))
+        bool isComplete = certificateRows.Length == certificateNames.Length && keys.Length == keyNames.Length;
+        if (!isComplete || certificateRows.Concat(keys.Where(k => k != Unreadable)).Any(text => !Base64.IsValid(text)))
         {
             throw answer.Unreadable();
         }
 
         return new MemberFilesInspection(
-            Present(certificateNames, reported).ToDictionary(
+            Present(certificateNames, certificateRows).ToDictionary(
                 p => p.Name, p => Encoding.UTF8.GetString(Convert.FromBase64String(p.Text))),
             Present(keyNames, keys).ToDictionary(p => p.Name, p => p.Text),
             answer.Values("found"));

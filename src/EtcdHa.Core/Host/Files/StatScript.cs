@@ -63,7 +63,7 @@ internal static class StatScript
     /// <param name="paths">The paths, each absolute or <c>~/…</c>.</param>
     public static string Script(IEnumerable<string> paths, IEnumerable<string> units) => Identity + UnitFunction + PathFunction
         + "printf 'user|%s|%s|%s\\n' \"$user\" \"$group\" \"$home\"\n"
-        + $"look {PosixShell.Join(paths)}\n"
+        + $"stat_paths {PosixShell.Join(paths)}\n"
         + string.Concat(units.Select(unit => $"unit {PosixShell.Quote(unit)}\n"));
 
     /// <summary>Parses the output of <see cref="Script"/>.</summary>

@@ -98,8 +98,8 @@ internal static class ImagePuller
             RemoteOutput answer = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
             if (answer.ExitCode == PullFailed)
             {
-                string said = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
-                throw new EtcdHostException(errorId, target.HostName, tool.Name, image, said, setting) { Subject = target.Member };
+                string errorText = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
+                throw new EtcdHostException(errorId, target.HostName, tool.Name, image, errorText, setting) { Subject = target.Member };
             }
 
             bool wasThere = answer.ThrowIfFailed().Answer.Value("present") is not null;
@@ -174,7 +174,7 @@ internal static class ImagePuller
         {{tool.QueryScript(image)}}if [ -n "$found" ]; then printf 'present|%s\n' "$found"; exit 0; fi
         {{HostsScript(runtime?.RegistryConfigPath, ImageTool.RegistryOf(image))}}
         {{tool.Pull}} >&2 || exit {{PullFailed}}
-        found=$(look 2>/dev/null) || found=
+        found=$(inspect_image 2>/dev/null) || found=
         printf 'pulled|%s\n' "$found"
         """.ReplaceLineEndings("\n");
 }

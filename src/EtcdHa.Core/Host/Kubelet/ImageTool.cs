@@ -52,8 +52,8 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     /// </summary>
     public string QueryScript(string image) => $$"""
         image={{PosixShell.Quote(image)}}
-        look() { {{Inspect}}; }
-        found=$(look 2>/dev/null) || found=
+        inspect_image() { {{Inspect}}; }
+        found=$(inspect_image 2>/dev/null) || found=
 
         """.ReplaceLineEndings("\n");
 

@@ -41,21 +41,21 @@ internal static class KubeletCustomSettings
             }
 
             // The configuration file from the kubeadm guide stays in place, but the kubelet no longer reads it.
-            string page = KubeletOptions.GuideConfigPath;
-            if (change.Path == options.DropInPath && page != options.ConfigPath && old.Contains(page, StringComparison.Ordinal))
+            string guidePath = KubeletOptions.GuideConfigPath;
+            if (change.Path == options.DropInPath && guidePath != options.ConfigPath && old.Contains(guidePath, StringComparison.Ordinal))
             {
-                Tell(page, texts[page], "no drop-in refers to this file any more");
+                WarnIfDropped(guidePath, texts[guidePath], "no drop-in refers to this file any more");
             }
 
             // The backup is named after its checksum, so a retry reuses it and other content never overwrites it. systemd reads only
             // *.conf.
             string kept = $"{change.Path}.{answer.State.Paths[change.Path].Sha256[..8]}";
-            return Tell(change.Path, old, $"the old file is kept as {kept}")
+            return WarnIfDropped(change.Path, old, $"the old file is kept as {kept}")
                 ? change with { BackupPath = kept, Reason = $"{change.Reason}; the old file is kept as {kept}" }
                 : change;
         }
 
-        bool Tell(string path, string text, string where)
+        bool WarnIfDropped(string path, string text, string where)
         {
             string lost = string.Join(", ", KubeletFiles.DroppedSettings(text, options, settings));
             if (lost.Length > 0)

@@ -3,7 +3,7 @@ using EtcdHa.Core.Documents.Kubelet;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>Checks what the kubelet requires of a host, other than a container runtime, to start etcd. Has no side effects.</summary>
+/// <summary>Checks what the kubelet requires of a host, other than a container runtime, to start etcd.</summary>
 internal static partial class KubeletRequirements
 {
     private const int LongestPodName = 253;

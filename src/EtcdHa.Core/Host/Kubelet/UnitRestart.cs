@@ -25,12 +25,12 @@ internal static class UnitRestart
 
     // If the healthz port was already open before the restart, it may belong to another program, so the port alone is not enough.
     private const string Restart = """
-        since=$(date +%s) proof=port
-        [ "$later" = 1 ] && ! listening || proof=start
+        since=$(date +%s) wait_for=port
+        [ "$later" = 1 ] && ! listening || wait_for=start
         systemctl daemon-reload
         [ "$enabled" = 1 ] || systemctl is-enabled --quiet -- "$name" || systemctl enable -- "$name" || :
         systemctl restart -- "$name" || :
-        printf 'since|%s\nproof|%s\n' "$since" "$proof"
+        printf 'since|%s\nwait_for|%s\n' "$since" "$wait_for"
 
         """;
 
@@ -50,8 +50,8 @@ internal static class UnitRestart
     {
         return StatScript.UnitFunction + Listening + string.Create(
             CultureInfo.InvariantCulture,
-            $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} {Told("since")} {Told("proof")}\n") + Wait;
+            $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} {Assignment("since")} {Assignment("wait_for")}\n") + Wait;
 
-        string Told(string name) => $"{name}={PosixShell.Quote(restarted.Value(name) ?? throw restarted.Unreadable())}";
+        string Assignment(string name) => $"{name}={PosixShell.Quote(restarted.Value(name) ?? throw restarted.Unreadable())}";
     }
 }

@@ -19,7 +19,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
 
     private CancellationTokenSource _ending = new();
     private Task _heartbeat = Task.CompletedTask;
-    private CancellationToken _asked;
+    private CancellationToken _callerToken;
     private bool _isHeld;
     private bool _mayBeHeld;
     private string? _seen;
@@ -69,7 +69,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             _mayBeHeld = _isHeld = false;
             RemoteScript release = Script("release the lock", HostLockScript.Release(run)) with
             {
-                Timeout = _asked.IsCancellationRequested ? ShortTimeout : ReleaseTimeout,
+                Timeout = _callerToken.IsCancellationRequested ? ShortTimeout : ReleaseTimeout,
             };
             Task released = shell().RunAsync(release, CancellationToken.None);
             await released.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -90,7 +90,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         _mayBeHeld = true;
-        _asked = cancellationToken;
+        _callerToken = cancellationToken;
         RemoteOutput output = await shell().RunAsync(
             script with { AsRoot = true, OnCancelled = HostLockScript.Release(run) }, cancellationToken);
         if (OwnOutput(output) is { } own)

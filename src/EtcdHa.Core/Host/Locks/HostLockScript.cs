@@ -42,8 +42,8 @@ internal static class HostLockScript
     public static string ReadJournal => Functions + """
         now
         [ ! -e /run/etcdha/step ] || flock -n /run/etcdha/step true || busy=1
-        tell_holder
-        for file in /var/lib/etcdha/runs/* "$journal"; do tell journal "$file"; done
+        print_holder
+        for file in /var/lib/etcdha/runs/* "$journal"; do print_file journal "$file"; done
 
         """;
 
@@ -136,7 +136,7 @@ internal static class HostLockScript
         open_mutex
         [ -e "$lock" ] || exit 0
         now
-        tell_holder
+        print_holder
         [ -z "${busy-}" ] && [ "$(field "$lock" run)" = "$meant" ] || exit 90
         rm -f -- "$lock"
 

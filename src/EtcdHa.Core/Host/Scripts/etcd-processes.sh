@@ -19,17 +19,17 @@ other_data() {
     fi
 }
 surroundings() {
-    wanted=$(stat -L -c %i:%d -- "$1/member/snap/db" 2>/dev/null) || wanted=none
+    db_inode=$(stat -L -c %i:%d -- "$1/member/snap/db" 2>/dev/null) || db_inode=none
     owner=$(stat -L -c %u -- "$1" 2>/dev/null) || owner=0
     sockets=$(sed -n 's/^ *[^ ]* [^ ]*:\([0-9A-F]*\) [^ ]* 0A [^ ]* [^ ]* [^ ]* *[0-9]* *[0-9]* \([0-9]*\) .*/\1:\2/p' \
         /proc/net/tcp /proc/net/tcp6 2>/dev/null) || :
 }
 etcds() {
-    data=$1 wanted=
+    data=$1 db_inode=
     for process in /proc/[0-9]*; do
         { read -r comm < "$process/comm"; } 2>/dev/null || continue
         [ "$comm" = etcd ] || continue
-        [ -n "$wanted" ] || surroundings "$data"
+        [ -n "$db_inode" ] || surroundings "$data"
         case $(uid "${process#/proc/}") in 0 | "$owner") ;; *) continue ;; esac
         { read -r stat < "$process/stat"; } 2>/dev/null || continue
         set -- ${stat##*) }
@@ -40,7 +40,7 @@ etcds() {
         environment= config=
         if grep -qE 'ETCD_|-config-file' "$process/environ" "$process/cmdline" 2>/dev/null; then configured; fi
         open=$newline$(stat -L -c %F:%i:%d -- "$process/fd/"* 2>/dev/null) || :
-        case $open$newline in *":$wanted$newline"*) holds=yes ;; *) holds=; other_data ;; esac
+        case $open$newline in *":$db_inode$newline"*) holds=yes ;; *) holds=; other_data ;; esac
         ports=
         for socket in $sockets; do
             case $open in *"${newline}socket:${socket#*:}:"*) ports="$ports ${socket%:*}" ;; esac

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154
 # Waits until the restarted kubelet is up. Prints its journal and exits with 70 if it is not.
-# Needs $name, $wait, $since, $proof and the functions uptime, listening and unit.
+# Needs $name, $wait, $since, $wait_for and the functions uptime, listening and unit.
 
 journal() { journalctl "$@" --since "@$since" --no-pager -q -o cat 2>/dev/null || :; }
 process() {
@@ -15,8 +15,8 @@ await_start() {
 }
 is_up() {
     listening || return 1
-    [ "$proof" = port ] || await_start
-    before=$now proof=start
+    [ "$wait_for" = port ] || await_start
+    before=$now wait_for=start
     now=$(process)
     [ -n "$now" ] && [ "$now" = "$before" ]
 }

@@ -4,7 +4,7 @@
 
 earlier() {
     [ -f "$journal" ] && [ "$(field "$journal" run)" != "$run" ] || return 0
-    tell earlier "$journal"
+    print_file earlier "$journal"
     sed -n 's/^stage|//p' "$journal" | sort -u | while IFS= read -r dir; do rm -rf -- "$dir"/.etcdha.*; done
     printf 'noted|%s|%s\n' "$clock" "$run" | write_journal
     keep_journal
@@ -21,8 +21,8 @@ begin() {
     if [ "$holder" = "$run" ]; then
         since=$(field "$lock" since)
     else
-        if [ "$held" = 1 ]; then tell_holder; exit 91; fi
-        if [ -n "$holder" ] && { [ -n "$busy" ] || is_alive; }; then tell_holder; exit 90; fi
+        if [ "$held" = 1 ]; then print_holder; exit 91; fi
+        if [ -n "$holder" ] && { [ -n "$busy" ] || is_alive; }; then print_holder; exit 90; fi
         [ -z "$busy" ] || exit 93
         if [ "$seen" != any ] && changes && [ "$seen" != "$changes" ]; then exit 92; fi
         since=$clock

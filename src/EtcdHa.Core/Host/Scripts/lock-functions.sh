@@ -8,7 +8,7 @@ now() { read -r up rest < /proc/uptime; up=${up%%.*}; clock=$(date +%s); }
 field() {
     [ ! -f "$1" ] || while IFS='|' read -r name value; do [ "$name" != "$2" ] || { printf '%s\n' "$value"; break; }; done < "$1"
 }
-tell() { [ ! -f "$2" ] || { cat -- "$2"; echo; } | sed "s/^/$1|/"; }
+print_file() { [ ! -f "$2" ] || { cat -- "$2"; echo; } | sed "s/^/$1|/"; }
 count() { changes; echo "$((${changes:-0} + 1))" > /run/etcdha/changes; }
 who() {
     printf 'run|%s\nowner|%s\npid|%s\ncommand|%s\n' "$run" "$owner" "$pid" "$command"
@@ -26,5 +26,5 @@ keep_journal() {
     mv -f -- "$journal" "/var/lib/etcdha/runs/$id"; sync -- /var/lib/etcdha /var/lib/etcdha/runs
     ls -1t /var/lib/etcdha/runs | sed '1,20d' | while IFS= read -r old; do rm -f -- "/var/lib/etcdha/runs/$old"; done
 }
-tell_holder() { printf 'now|%s|%s\n' "$clock" "$up"; tell lock "$lock"; [ -z "${busy-}" ] || echo 'busy|'; }
+print_holder() { printf 'now|%s|%s\n' "$clock" "$up"; print_file lock "$lock"; [ -z "${busy-}" ] || echo 'busy|'; }
 open_mutex() { exec 9>>/run/etcdha/mutex; take 9 || exit 93; }

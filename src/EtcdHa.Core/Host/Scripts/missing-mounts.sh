@@ -10,12 +10,12 @@ check_mount() {
     case $point in /?*) ;; *) return 0 ;; esac
     case $places in *"|$point/"*) ;; *) return 0 ;; esac
     [ "$3" = boot ] || [ -z "$has_log" ] || return 0
-    wanted=$(real_path "$point")
+    mount_point=$(real_path "$point")
     while read -r _ _ _ _ point _; do
         unescape
-        [ "$point" != "$wanted" ] || return 0
+        [ "$point" != "$mount_point" ] || return 0
     done < /proc/self/mountinfo
-    printf 'not-mounted|%s|%s\n' "$wanted" "$2"
+    printf 'not-mounted|%s|%s\n' "$mount_point" "$2"
 }
 missing_mounts() {
     places="|$1/|$2/|$(real_path "$2")/" has_log=

@@ -1,8 +1,8 @@
 # shellcheck shell=sh disable=SC2154,SC2046,SC2088
-# "look PATH..." prints the kind, owner, mode, time and checksum of each path. StatScript.cs reads the output.
+# "stat_paths PATH..." prints the kind, owner, mode, time and checksum of each path. StatScript.cs reads the output.
 # Needs $home and $newline.
 
-look() {
+stat_paths() {
     kinds= stats= sums= left=$#
     while [ "$left" -gt 0 ]; do
         case $1 in '~') p=$home ;; '~/'*) p=$home/${1#'~/'} ;; *) p=$1 ;; esac

@@ -64,7 +64,7 @@ internal static class KubeadmApiVersions
 
         var defaults = new EtcdTopology { Members = [], KubernetesVersion = topology.KubernetesVersion };
         string? repeated = topology.ExtraArgs.GroupBy(a => a.Name, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.Key;
-        (bool IsWanted, string What, string Instead)[] desired =
+        (bool IsUsed, string What, string Instead)[] features =
         [
             (topology.KeyAlgorithm != defaults.KeyAlgorithm, "key algorithm " + topology.KeyAlgorithm.KubeadmName(), "use RSA-2048"),
             (topology.CertificateValidity != defaults.CertificateValidity,
@@ -75,7 +75,7 @@ internal static class KubeadmApiVersions
                 "pass the equivalent etcd flag as an extra argument"),
             (repeated is not null, $"the repeated extra argument {repeated}", "specify the argument once (etcd uses the last value)"),
         ];
-        if (desired.FirstOrDefault(w => w.IsWanted) is { IsWanted: true } first)
+        if (features.FirstOrDefault(w => w.IsUsed) is { IsUsed: true } first)
         {
             throw new EtcdTopologyException(EtcdError.KubeadmApiFieldUnsupported, api, first.What, WithLists, first.Instead);
         }

@@ -13,7 +13,7 @@ internal static class VersionGate
     private static readonly EtcdVersionSpan TwoNames = EtcdVersionSpan.Of("3.6.0", "3.7.0");
 
     /// <summary>The features that the manifest's probes require from the etcd image.</summary>
-    private static readonly (Func<EtcdManifestShape, bool> Asks, EtcdVersionSpan Has, string Reason)[] Probes =
+    private static readonly (Func<EtcdManifestShape, bool> IsUsedBy, EtcdVersionSpan Versions, string Reason)[] Probes =
     [
         // etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5 (#17039); kubernetes/kubernetes#124465.
         (shape => shape.ReadinessPath is not null, EtcdVersionSpan.Of("3.4.29 3.5.11", null),
@@ -78,13 +78,13 @@ internal static class VersionGate
     {
         Version etcd = EtcdImage.VersionOf(EtcdImage.TagOf(topology))!;
         EtcdManifestShape shape = ShapeOf(topology);
-        (string What, EtcdVersionSpan Has)[] needs =
+        (string What, EtcdVersionSpan Versions)[] needs =
         [
             .. FlagsOf(topology).Select(f => ($"the manifest has --{f}, which", EtcdFlags.Find(f)!)),
-            .. Probes.Where(p => p.Asks(shape)).Select(p => (p.Reason, p.Has)),
+            .. Probes.Where(p => p.IsUsedBy(shape)).Select(p => (p.Reason, p.Versions)),
         ];
-        (string What, EtcdVersionSpan Has) unmet = needs.FirstOrDefault(n => !n.Has.Includes(etcd));
-        return unmet.What is null ? null : $"{unmet.What} {unmet.Has}";
+        (string What, EtcdVersionSpan Versions) unmet = needs.FirstOrDefault(n => !n.Versions.Includes(etcd));
+        return unmet.What is null ? null : $"{unmet.What} {unmet.Versions}";
     }
 
     private static void CheckFlag(string flag, EtcdTopology topology, Version etcd, List<string> warnings)

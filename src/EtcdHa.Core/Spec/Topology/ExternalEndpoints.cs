@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Compares a control plane's configured etcd endpoints with a topology's members. It has no side effects.</summary>
+/// <summary>Compares a control plane's configured etcd endpoints with a topology's members.</summary>
 internal static class ExternalEndpoints
 {
     /// <param name="row">A template with the values that all result rows share.</param>

@@ -32,11 +32,11 @@ internal sealed record RemoteOutput(string Host, string Step, int ExitCode, Read
     public void ThrowIfNotWritten()
     {
         // Scripts run with LC_ALL=C, so error messages are in English.
-        bool Said(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
+        bool ErrorContains(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
         EtcdError? id = ExitCode == 0 ? null
             : ExitCode == OtherFileSystem ? EtcdError.HostFileSystemMismatch
-            : Said("No space left on device") || Said("Disk quota exceeded") ? EtcdError.HostDiskFull
-            : Said("Read-only file system") ? EtcdError.HostFileSystemReadOnly
+            : ErrorContains("No space left on device") || ErrorContains("Disk quota exceeded") ? EtcdError.HostDiskFull
+            : ErrorContains("Read-only file system") ? EtcdError.HostFileSystemReadOnly
             : null;
         if (id is not null)
         {

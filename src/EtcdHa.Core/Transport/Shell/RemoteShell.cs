@@ -49,7 +49,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         // allowed for Ctrl+C.
         Lazy<Task> stop = new(
             () => StopAsync(markers, script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
-        using CancellationTokenRegistration reported = timeout.Token.Register(() => _ = stop.Value);
+        using CancellationTokenRegistration stopOnTimeout = timeout.Token.Register(() => _ = stop.Value);
         try
         {
             (RootShell? shell, SshExecResult result) = takesTurn
@@ -57,7 +57,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
                 : (null, await ExecuteAsync(script, script.AsRoot, marker, timeout.Token));
 
             // Do not reuse a shell that is being stopped, because the stop signal would also kill the next script.
-            if (shell is { WasLate: false } && reported.Unregister() && !timeout.IsCancellationRequested)
+            if (shell is { WasLate: false } && stopOnTimeout.Unregister() && !timeout.IsCancellationRequested)
             {
                 _idle.Push(shell);
             }
@@ -180,13 +180,13 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
             return new EtcdSudoException(EtcdError.SudoDisabled, host) { Subject = host };
         }
 
-        string said = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
+        string errorText = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
         string? missing = result.ExitStatus == RemoteShellProtocol.UnsupportedShell ? "sh with a built-in printf"
-            : said.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal) ? "a /proc in which root may open a user's files"
-            : said.Contains("base64: ", StringComparison.Ordinal) ? "base64"
+            : errorText.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal) ? "a /proc in which root may open a user's files"
+            : errorText.Contains("base64: ", StringComparison.Ordinal) ? "base64"
             : null;
         return missing is not null ? new EtcdHostException(EtcdError.RemoteToolNotFound, host, missing) { Subject = host }
-            : new EtcdHostException(EtcdError.RemoteShellUnavailable, host, script.Step, Ending(result), said) { Subject = host };
+            : new EtcdHostException(EtcdError.RemoteShellUnavailable, host, script.Step, Ending(result), errorText) { Subject = host };
     }
 
     private static string Ending(SshExecResult result) => result.ExitSignal ?? "exit status " + result.ExitStatus;

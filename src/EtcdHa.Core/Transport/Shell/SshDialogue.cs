@@ -81,16 +81,16 @@ internal sealed class SshDialogue
     {
         public ResponseBuffer Output { get; } = new(lastWord);
         public ResponseBuffer ErrorOutput { get; } = new(lastWord);
-        public Task Answered => Task.WhenAll(Output.Whole, ErrorOutput.Whole);
+        public Task Answered => Task.WhenAll(Output.Completed, ErrorOutput.Completed);
     }
 
     private sealed class ResponseBuffer(byte[] lastWord)
     {
         private readonly ArrayBufferWriter<byte> _bytes = new();
-        private readonly TaskCompletionSource _whole = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public ReadOnlyMemory<byte> Bytes => _bytes.WrittenMemory;
-        public Task Whole => _whole.Task;
+        public Task Completed => _completed.Task;
 
         public int Add(ReadOnlySpan<byte> bytes)
         {
@@ -98,7 +98,7 @@ internal sealed class SshDialogue
             _bytes.Write(bytes);
             if (_bytes.WrittenSpan[unsearched..].IndexOf(lastWord) >= 0)
             {
-                _whole.TrySetResult();
+                _completed.TrySetResult();
             }
 
             return _bytes.WrittenCount;

@@ -7,7 +7,7 @@ internal static class SudoRefusal
 {
     // The first match wins. A missing terminal also prints a password message, and a locked account also prints a wrong-password message,
     // so the terminal and account entries come before those password entries.
-    private static readonly (string Said, EtcdError? Id)[] Refusals =
+    private static readonly (string Message, EtcdError? Id)[] Refusals =
     [
         ("account is locked", EtcdError.SudoAccountRejected),
         ("Account expired or PAM config lacks", EtcdError.SudoAccountRejected),
@@ -34,14 +34,14 @@ internal static class SudoRefusal
     {
         string prompt = marker + RemoteShellProtocol.Prompt;
         string[] all = Encoding.UTF8.GetString(errorOutput).Split('\n');
-        bool askedTwice = all.Count(line => line.Contains(prompt, StringComparison.Ordinal)) > 1;
+        bool promptedTwice = all.Count(line => line.Contains(prompt, StringComparison.Ordinal)) > 1;
         string text = string.Join('\n', all.Where(line => !line.Contains(prompt, StringComparison.Ordinal)));
         string[] lines =
         [
             .. all.Where(l => l.Contains("sudo", StringComparison.Ordinal) || l.StartsWith("Sorry, user", StringComparison.Ordinal)),
         ];
-        EtcdError? id = Refusals.FirstOrDefault(refusal => text.Contains(refusal.Said, StringComparison.Ordinal)).Id
-            ?? (askedTwice ? EtcdError.SudoPasswordIncorrect : null);
+        EtcdError? id = Refusals.FirstOrDefault(refusal => text.Contains(refusal.Message, StringComparison.Ordinal)).Id
+            ?? (promptedTwice ? EtcdError.SudoPasswordIncorrect : null);
         return id is { } known ? new EtcdSudoException(known, host, RemoteText.LastLines(Encoding.UTF8.GetBytes(text))) { Subject = host }
             : lines.Any(IsMissing) ? new EtcdSudoException(EtcdError.SudoNotFound, host) { Subject = host }
             : lines.Any(

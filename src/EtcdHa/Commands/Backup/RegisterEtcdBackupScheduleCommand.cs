@@ -16,7 +16,7 @@ namespace EtcdHa.Commands;
 /// <para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount
 /// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so download them regularly with
 /// Copy-EtcdBackup.</para>
-/// <para>Each host that was changed takes its first backup immediately, so that you see problems right away.</para>
+/// <para>Each host that was changed takes its first backup immediately, so that you see problems at once.</para>
 /// <para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and
 /// Compare-EtcdCluster and Get-EtcdCluster check it. Without parameters, the command applies the recorded schedule.</para>
 /// <para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule.

@@ -106,5 +106,5 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new CaRotationProcedure(
         context,
-        new() { IsRollback = Undo, Pass = Phase, SkipSnapshot = SkipSnapshot, KeyAlgorithm = KeyAlgorithm, KnownClients = KnownClient });
+        new() { IsRollback = Undo, Phase = Phase, SkipSnapshot = SkipSnapshot, KeyAlgorithm = KeyAlgorithm, KnownClients = KnownClient });
 }

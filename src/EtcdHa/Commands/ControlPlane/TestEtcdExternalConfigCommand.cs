@@ -75,11 +75,11 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
     {
         ISshConnector connector = Connector(pipeline);
         KubeadmConfigText? file = _kubeadmConfig is null ? null : TopologyStore.LoadKubeadmConfig(_kubeadmConfig);
-        int valid = 0;
+        int validHosts = 0;
         IGrouping<EtcdTopology, EtcdMember>[] clusters = [.. members.GroupBy(w => w.Topology, w => w.Member)];
         foreach (IGrouping<EtcdTopology, EtcdMember> cluster in clusters)
         {
-            int reported = 0;
+            int kubeadmInspected = 0;
             await HostFanOut.RunAsync(
                 pipeline,
                 "Inspecting the control plane",
@@ -95,21 +95,21 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
                     string? kubeadm = file?.Text ?? (await session.QueryAsync(KubeadmConfigMap.Query, token))?.Text;
 
                     // All hosts share one kubeadm configuration, so report it only once.
-                    if (kubeadm is not null && Interlocked.Exchange(ref reported, 1) == 0)
+                    if (kubeadm is not null && Interlocked.Exchange(ref kubeadmInspected, 1) == 0)
                     {
                         string source = file?.Source ?? KubeadmConfigMap.Name;
                         rows = [.. rows, .. await ControlPlaneInspector.InspectKubeadmConfigAsync(session, cluster.Key, kubeadm, source, token)];
                     }
 
                     rows = [.. rows.Where(r => r.EndpointMember is null || cluster.Contains(r.EndpointMember))];
-                    Interlocked.Add(ref valid, rows.All(r => r.State == EtcdExternalState.Ok) ? 1 : 0);
+                    Interlocked.Add(ref validHosts, rows.All(r => r.State == EtcdExternalState.Ok) ? 1 : 0);
                     if (!Quiet)
                     {
                         output.WriteAll(rows);
                     }
                 },
                 cancellationToken);
-            if (reported == 0)
+            if (kubeadmInspected == 0)
             {
                 pipeline.WriteWarning(
                     "No host could read the kubeadm configuration with kubectl. Use -KubeadmConfigPath to check a file instead.");
@@ -118,7 +118,7 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
 
         if (Quiet)
         {
-            pipeline.WriteObject(valid == clusters.Sum(cluster => cluster.Key.ControlPlaneHosts().Count));
+            pipeline.WriteObject(validHosts == clusters.Sum(cluster => cluster.Key.ControlPlaneHosts().Count));
         }
     }
 }

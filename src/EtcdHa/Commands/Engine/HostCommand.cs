@@ -27,7 +27,7 @@ public abstract class HostCommand : SshCommand
         ISshConnector connector = Connector(pipeline);
         int succeeded = 0;
         Dictionary<(EtcdTopology, string), Lazy<Task<ClusterWork?>>> guarded = members.GroupBy(w => (w.Topology, w.StagingPath))
-            .ToDictionary(group => group.Key, group => new Lazy<Task<ClusterWork?>>(() => PassGuardAsync([.. group])));
+            .ToDictionary(group => group.Key, group => new Lazy<Task<ClusterWork?>>(() => CheckGuardAsync([.. group])));
         await HostFanOut.RunAsync(
             pipeline,
             Activity,
@@ -74,7 +74,7 @@ public abstract class HostCommand : SshCommand
         }
 
         // The guard runs once for each cluster, before the first connection to one of its hosts. Returns null if the guard refuses.
-        async Task<ClusterWork?> PassGuardAsync(MemberWork[] works)
+        async Task<ClusterWork?> CheckGuardAsync(MemberWork[] works)
         {
             await using var cluster = new ClusterWork(
                 works[0].Topology, [.. works.Select(w => w.Member)], works[0].StagingPath, ThrottleLimit, Activity, pipeline, connector,

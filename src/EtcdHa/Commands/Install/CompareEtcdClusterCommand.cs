@@ -65,9 +65,9 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
                 cluster.Events.HostFailed(member, error);
             },
         };
-        if (new StagedRotation(new(cluster.StagingPath)).CurrentPhase is { } pass)
+        if (new StagedRotation(new(cluster.StagingPath)).CurrentPhase is { } phase)
         {
-            cluster.Pipeline.WriteWarning($"A CA rotation is in progress in {cluster.Topology}, in phase {pass}. "
+            cluster.Pipeline.WriteWarning($"A CA rotation is in progress in {cluster.Topology}, in phase {phase}. "
                 + "Run Update-EtcdCertificateAuthority to finish it, or add -Undo to roll it back.");
         }
 

@@ -45,11 +45,11 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
     private protected override async Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         ClusterView view = await cluster.Context.ObserveAsync(cluster.Members, cancellationToken);
-        Disruption[] requested = Step == EtcdQuorumStep.Add ? [new(Step, [])]
+        Disruption[] disruptions = Step == EtcdQuorumStep.Add ? [new(Step, [])]
             : Member is null ? [.. cluster.Members.Select(m => new Disruption(Step, m))]
             : [new(Step, cluster.Members)];
-        requested = await Task.WhenAll(requested.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
-        EtcdQuorumDecision[] decisions = [.. requested.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
+        disruptions = await Task.WhenAll(disruptions.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
+        EtcdQuorumDecision[] decisions = [.. disruptions.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
         _isAllowed &= decisions.All(d => d.IsAllowed);
         cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);
     }

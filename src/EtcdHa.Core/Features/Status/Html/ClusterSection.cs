@@ -7,7 +7,7 @@ internal static class ClusterSection
     public static Markup Write(ClusterReport report)
     {
         ReportCluster cluster = report.Cluster;
-        string spare = ReportText.Counted(report.Members.Count - cluster.Quorum, "failure");
+        string tolerated = ReportText.Counted(report.Members.Count - cluster.Quorum, "failure");
         (string leaves, string ca) =
             (ReportText.Hours(cluster.CertificateValidityHours), ReportText.Hours(cluster.CaCertificateValidityHours));
         return Section(
@@ -17,7 +17,7 @@ internal static class ClusterSection
                 ("Kubernetes", Text($"{cluster.KubernetesVersion}, kubeadm API {cluster.KubeadmApiVersion ?? "not set"}")),
                 ("Image", Code(cluster.Image)),
                 ("Members", Markup.Join(new Markup("<br/>"), cluster.InitialCluster.Split(',').Select(Code))),
-                ("Quorum", Text($"{cluster.Quorum} of {report.Members.Count}; a healthy cluster tolerates {spare}")),
+                ("Quorum", Text($"{cluster.Quorum} of {report.Members.Count}; a healthy cluster tolerates {tolerated}")),
                 ("Cluster ID at bootstrap", Code(cluster.FoundingClusterId)),
                 ("Initial cluster token",
                     cluster.InitialClusterToken is null ? Text("none (etcd's default)") : Code(cluster.InitialClusterToken)),

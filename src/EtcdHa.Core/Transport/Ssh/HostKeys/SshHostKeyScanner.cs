@@ -38,7 +38,7 @@ internal static class SshHostKeyScanner
         // requests a certificate, which contains a key too.
         while (keys.Count < Kinds.Length)
         {
-            bool asksForCertificate = keys.Count == 0 && isVerified;
+            bool requestsCertificate = keys.Count == 0 && isVerified;
             string[] missing = [.. Kinds.Where((_, kind) => !keys.ContainsKey(kind)).SelectMany(names => names)];
             try
             {
@@ -52,7 +52,7 @@ internal static class SshHostKeyScanner
             {
                 break;
             }
-            catch (EtcdSshException) when (asksForCertificate && check.Presented is not null)
+            catch (EtcdSshException) when (requestsCertificate && check.Presented is not null)
             {
                 isVerified = false;
             }
@@ -60,7 +60,7 @@ internal static class SshHostKeyScanner
             void Offer(ConnectionInfo connection)
             {
                 SshAlgorithms.OfferHostKeys(connection, missing);
-                if (asksForCertificate)
+                if (requestsCertificate)
                 {
                     HostCertificateOffer.Add(connection, target, check.IsAcceptable);
                 }

@@ -53,7 +53,7 @@ internal sealed class SshJumps(ISshConnector hops)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(PreBannerTimeout);
-        byte[] heard = new byte[MaximumPreBannerLength];
+        byte[] received = new byte[MaximumPreBannerLength];
         int length = 0;
         try
         {
@@ -65,9 +65,9 @@ internal sealed class SshJumps(ISshConnector hops)
             }
 
             await using Stream host = hop is null ? direct.GetStream() : await hop.ConnectAsync(target.HostName, target.Port, limit.Token);
-            for (int read = 1; read > 0 && !IsSsh(heard.AsSpan(0, length)); length += read)
+            for (int read = 1; read > 0 && !IsSsh(received.AsSpan(0, length)); length += read)
             {
-                read = await host.ReadAsync(heard.AsMemory(length), limit.Token);
+                read = await host.ReadAsync(received.AsMemory(length), limit.Token);
             }
         }
         catch (Exception e) when (e is IOException or SocketException or EtcdSshException or OperationCanceledException)
@@ -76,11 +76,11 @@ internal sealed class SshJumps(ISshConnector hops)
             cancellationToken.ThrowIfCancellationRequested();
         }
 
-        string said = IsSsh(heard.AsSpan(0, length)) ? "" : SshErrors.Sanitize(Encoding.UTF8.GetString(heard, 0, length));
-        return said.Length > 0 ? said : "no message";
+        string preBannerText = IsSsh(received.AsSpan(0, length)) ? "" : SshErrors.Sanitize(Encoding.UTF8.GetString(received, 0, length));
+        return preBannerText.Length > 0 ? preBannerText : "no message";
     }
 
-    private static bool IsSsh(ReadOnlySpan<byte> heard) => heard.StartsWith("SSH-"u8) || heard.IndexOf("\nSSH-"u8) >= 0;
+    private static bool IsSsh(ReadOnlySpan<byte> received) => received.StartsWith("SSH-"u8) || received.IndexOf("\nSSH-"u8) >= 0;
 
     private Task<ISshTransport> HopAsync(ResolvedSshTarget target, CancellationToken cancellationToken) =>
         hops.ConnectAsync(target.JumpHosts[^1] with { JumpHosts = [.. target.JumpHosts.SkipLast(1)] }, cancellationToken);

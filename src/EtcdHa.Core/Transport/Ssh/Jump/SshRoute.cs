@@ -31,8 +31,8 @@ internal sealed class SshRoute : IAsyncDisposable
     public static ConnectionInfo Connect(ResolvedSshTarget target, SshRoute? route, params AuthenticationMethod[] authentication)
     {
         (string host, int port, string user) = (target.HostName, target.Port, target.UserName);
-        ConnectionInfo connection = route?.Proxy is { } door
-            ? new(host, port, user, ProxyTypes.Http, "127.0.0.1", door.Port, LoopbackProxy.UserName, door.Password, authentication)
+        ConnectionInfo connection = route?.Proxy is { } proxy
+            ? new(host, port, user, ProxyTypes.Http, "127.0.0.1", proxy.Port, LoopbackProxy.UserName, proxy.Password, authentication)
             : new(host, port, user, authentication);
         connection.Timeout = target.ConnectTimeout;
         connection.RetryAttempts = 1;

@@ -10,7 +10,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
 {
     private readonly List<EtcdSshAuthenticationException> _failed = [];
     private readonly HashSet<string> _unable = [];
-    private readonly HashSet<string> _told = [];
+    private readonly HashSet<string> _warned = [];
     private IReadOnlyList<SshAgentIdentity>? _held;
     private SshAgent? _agent;
     private EtcdSshAuthenticationException? _agentProblem;
@@ -40,7 +40,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
             skipped.Add(_agentProblem);
         }
 
-        foreach (EtcdSshAuthenticationException reason in skipped.Where(reason => _told.Add(reason.Message)))
+        foreach (EtcdSshAuthenticationException reason in skipped.Where(reason => _warned.Add(reason.Message)))
         {
             log.Verbose($"{target}: skipped a credential: {reason.Message}");
         }

@@ -60,12 +60,12 @@ internal static class SshErrors
         || (cause.InnerException is { } inner && IsCryptographyFailure(inner));
 
     // Recognizes the message that sshd (sshd.c) sends to a client that PerSourcePenalties has blocked.
-    private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string said)
+    private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string serverText)
     {
-        EtcdError id = said.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase)
+        EtcdError id = serverText.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase)
             ? EtcdError.SshRateLimited
             : EtcdError.SshConnectionClosed;
-        return new(cause, id, EndPoint(target), said) { Subject = target.ToString() };
+        return new(cause, id, EndPoint(target), serverText) { Subject = target.ToString() };
     }
 
     // Whether the host closed the connection before sending its SSH banner.

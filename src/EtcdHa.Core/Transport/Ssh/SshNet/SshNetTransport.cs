@@ -43,7 +43,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     public async Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(command);
-        using CancellationTokenRegistration makeRoom = _crowded.Token.Register(dialogue.End);
+        using CancellationTokenRegistration endWhenCrowded = _crowded.Token.Register(dialogue.End);
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         try
         {
