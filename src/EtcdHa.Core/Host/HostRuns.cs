@@ -11,7 +11,8 @@ internal static class HostRuns
     /// <summary>Returns every run in the host's journal and the run that holds the lock, newest first. Changes nothing.</summary>
     public static async Task<IReadOnlyList<EtcdRunJournal>> ReadAsync(HostSession session, CancellationToken cancellationToken)
     {
-        RemoteOutput answer = await session.RunAsync("read the journal", HostLockScript.ReadJournal, Timeout, cancellationToken, repeatable: true);
+        RemoteOutput answer = await session.RunAsync(
+            "read the journal", HostLockScript.ReadJournal, Timeout, cancellationToken, repeatable: true);
         return RunJournalReader.ReadAll(answer.ThrowIfFailed().Answer);
     }
 

@@ -104,14 +104,14 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>, <c>HostFileSystemReadOnly</c>, <c>HostFileSystemMismatch</c>.</exception>
     public async Task PlaceAsync(IReadOnlyList<StepChange> changes, HostState state, CancellationToken cancellationToken)
     {
-        HostStep[] desired = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep).Select(c => c.Step)];
-        if (desired.Length == 0)
+        HostStep[] pending = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep).Select(c => c.Step)];
+        if (pending.Length == 0)
         {
             return;
         }
 
         string placement = Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
-        IEnumerable<string> stages = desired.OfType<FileStep>().Where(f => !f.IsInHome).Select(f => f.StageIn.TrimEnd('/')).Distinct();
+        IEnumerable<string> stages = pending.OfType<FileStep>().Where(f => !f.IsInHome).Select(f => f.StageIn.TrimEnd('/')).Distinct();
         RemoteOutput placed = await RepeatAsync(
             (attempt, _) =>
             {
@@ -134,7 +134,9 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     /// Reports and cleans up an interrupted run that the last query found, for the case that this run has nothing to change.
     /// </summary>
     public Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
-        => _lock is not null && _openRun is { Length: > 0 } ? _lock.CleanUpInterruptedRunAsync(_openRun, cancellationToken) : Task.CompletedTask;
+        => _lock is not null && _openRun is { Length: > 0 }
+            ? _lock.CleanUpInterruptedRunAsync(_openRun, cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>Runs a script that changes the host, as root and under the host's lock. The caller must check the exit code.</summary>
     /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: the script did not

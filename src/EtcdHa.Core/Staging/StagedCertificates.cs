@@ -66,11 +66,11 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     public void RequireSigner()
     {
         StagedCa.Pair ca = folder.Ca.ReadPair(now);
-        Leaf[] desired = [.. Inspect(ca, keysMayBeOnHost: false).Where(leaf => !leaf.IsValid)];
-        RequirePermitted(ca, desired);
-        if (desired.Length > 0 && !ca.HasKey)
+        Leaf[] toIssue = [.. Inspect(ca, keysMayBeOnHost: false).Where(leaf => !leaf.IsValid)];
+        RequirePermitted(ca, toIssue);
+        if (toIssue.Length > 0 && !ca.HasKey)
         {
-            throw NoCaKey(desired.Select(leaf => leaf.Profile.Name));
+            throw NoCaKey(toIssue.Select(leaf => leaf.Profile.Name));
         }
     }
 
@@ -108,13 +108,13 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             Refuse(ca, leaves);
         }
 
-        Leaf[] desired =
+        Leaf[] toIssue =
         [
             .. leaves.Where(leaf => replacement == CertificateReplacement.All
                 ? leaf.Pem is null || names.Contains(leaf.Profile.Name) : !leaf.IsValid),
         ];
-        RequirePermitted(ca, desired);
-        PemWithKey[] made = await IssueAsync(desired, replacement, cancellationToken)
+        RequirePermitted(ca, toIssue);
+        PemWithKey[] made = await IssueAsync(toIssue, replacement, cancellationToken)
             .OrDispose(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -172,9 +172,9 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         }
     }
 
-    private EtcdCertificateException NoCaKey(IEnumerable<string> desired)
+    private EtcdCertificateException NoCaKey(IEnumerable<string> toIssue)
         => new(EtcdError.CaKeyMissing, folder.CaKeyPath, member.Name,
-            string.Join(", ", desired));
+            string.Join(", ", toIssue));
 
     private Leaf[] Inspect(StagedCa.Pair ca, bool keysMayBeOnHost = true)
     {

@@ -51,7 +51,8 @@ internal sealed class WorkstationJournal : IDisposable
     }
 
     /// <summary>Whether the interruption of a run has already been reported.</summary>
-    public static bool WasInterruptionReported(string stagingPath, string runId) => Lines(stagingPath).Any(l => l.Kind == "noted" && l.RunId == runId);
+    public static bool WasInterruptionReported(string stagingPath, string runId)
+        => Lines(stagingPath).Any(l => l.Kind == "noted" && l.RunId == runId);
 
     /// <param name="wait">Whether to flush this line, and all earlier lines, to disk before returning.</param>
     public void Add(JournalLine line, bool wait = true)

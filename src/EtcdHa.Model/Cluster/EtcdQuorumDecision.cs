@@ -40,7 +40,8 @@ public sealed record EtcdQuorumDecision : ICompactJson
 
     /// <summary>Whether the action is harmless to quorum: the cluster keeps quorum, or has no quorum to lose.</summary>
     public bool KeepsQuorum
-        => Remaining >= Quorum || Reason is EtcdQuorumReason.ClusterNotRunning or EtcdQuorumReason.NonVotingMember or EtcdQuorumReason.QuorumAlreadyLost;
+        => Remaining >= Quorum
+            || Reason is EtcdQuorumReason.ClusterNotRunning or EtcdQuorumReason.NonVotingMember or EtcdQuorumReason.QuorumAlreadyLost;
 
     /// <summary>Whether the action is allowed now.</summary>
     public bool IsAllowed => Verdict == EtcdQuorumVerdict.Allow;

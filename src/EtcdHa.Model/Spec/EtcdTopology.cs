@@ -117,9 +117,9 @@ public sealed record EtcdTopology : ICompactJson
     /// </summary>
     public bool IsTokenGenerated { get; init; }
 
-    /// <summary>The cluster's ID, in lower-case hex as etcdctl prints it. It is recorded when the first build becomes healthy, and a restore
-    /// changes it. With an ID, manifests say <c>initial-cluster-state=existing</c> and only a restore may bootstrap the cluster. Null: the
-    /// cluster has not been built yet.</summary>
+    /// <summary>The cluster's ID, in lower-case hex as etcdctl prints it. It is recorded when the first build becomes healthy, and a
+    /// restore changes it. With an ID, manifests say <c>initial-cluster-state=existing</c> and only a restore may bootstrap the cluster.
+    /// Null: the cluster has not been built yet.</summary>
     public string? ClusterId { get; init; }
 
     /// <summary>The default SSH settings for members whose SSH target does not override them.</summary>

@@ -100,7 +100,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         cmdlet.WriteProgress(record);
     });
 
-    public Task<bool> ShouldProcessAsync(string target, string action) => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(target, action));
+    public Task<bool> ShouldProcessAsync(string target, string action)
+        => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(target, action));
 
     public Task<bool> ShouldProcessAsync(string description, string question, string caption)
         => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(description, question, caption));

@@ -141,14 +141,14 @@ internal sealed partial class EtcdConnection : IDisposable
         => (await GetAsync(endpoint, credentials, "/debug/vars", CommandLine(), cancellation))?.Split("\",\"") ?? [];
 
     private static async Task<string?> GetAsync(
-        EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex desired, CancellationToken cancellation)
+        EtcdEndpoint endpoint, EtcdClientCredentials credentials, string path, Regex pattern, CancellationToken cancellation)
     {
         (SslStream stream, _) = await SecureAsync(endpoint, credentials, [], cancellation);
         using var reader = new StreamReader(stream);
         try
         {
             await stream.WriteAsync(Request(path), cancellation);
-            Match match = desired.Match(await reader.ReadToEndAsync(cancellation));
+            Match match = pattern.Match(await reader.ReadToEndAsync(cancellation));
             return match.Success ? match.Groups[1].Value : null;
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)

@@ -178,7 +178,8 @@ internal sealed class HealthProbe(
         try
         {
             return await CallAsync(
-                topology, member, endpoint => EtcdConnection.ArgumentsAsync(endpoint, access.Credentials, cancellationToken), cancellationToken);
+                topology, member, endpoint => EtcdConnection.ArgumentsAsync(endpoint, access.Credentials, cancellationToken),
+                cancellationToken);
         }
         catch (Exception e) when (e is EtcdConnectionException or EtcdSshException or OperationCanceledException)
         {

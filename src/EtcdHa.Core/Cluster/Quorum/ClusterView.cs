@@ -41,7 +41,8 @@ internal sealed record ClusterView
     /// <summary>Checks whether the quorum has been lost for longer than an election or a brief overload would explain.</summary>
     /// <param name="stabilityPeriod">How long the quorum must have been lost. Six times this period applies if enough etcd processes are
     /// running.</param>
-    public bool IsQuorumLost(TimeSpan stabilityPeriod) => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
+    public bool IsQuorumLost(TimeSpan stabilityPeriod)
+        => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
 
     /// <summary>Whether so many voters are known to be down that a quorum is impossible.</summary>
     public bool TooFewRun => Quorum.Members.Count(m => !m.IsLearner && !IsDown(m.Member)) < Quorum.Quorum;

@@ -109,7 +109,10 @@ internal static class DataComparison
         // If all members responded and no hash has a majority, the operator must choose, so every member counts as divergent.
         IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
         bool isTie = rows.All(r => r.State == EtcdDataState.NoMajority);
-        return disruption with { DivergentMembers = [.. rows.Where(r => isTie || r.State == EtcdDataState.Inconsistent).Select(r => r.Name)] };
+        return disruption with
+        {
+            DivergentMembers = [.. rows.Where(r => isTie || r.State == EtcdDataState.Inconsistent).Select(r => r.Name)],
+        };
     }
 
     // Equal hashes at the lowest revision are not enough if a member never receives the later revisions, as in an empty cluster with the
@@ -145,7 +148,9 @@ internal static class DataComparison
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];
-        uint? majorityHash = hashes.Length == 1 ? hashes[0] : hashes.FirstOrDefault(hash => rows.Count(r => r.Hash == hash) > rows.Length / 2);
+        uint? majorityHash = hashes.Length == 1
+            ? hashes[0]
+            : hashes.FirstOrDefault(hash => rows.Count(r => r.Hash == hash) > rows.Length / 2);
         return
         [
             .. rows.Select(r => r with

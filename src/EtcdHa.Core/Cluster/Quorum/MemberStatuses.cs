@@ -26,8 +26,8 @@ internal static class MemberStatuses
         ];
         return await Task.WhenAll(all.Select(async one =>
         {
-            bool shouldReadLog = one.Member is not null && view.Hosts.TryGetValue(one.Member.Name, out HostEtcd? host) && host.Stopped is null
-                && !(one.Entry is { } entry && ClusterView.IsHealthy(entry));
+            bool shouldReadLog = one.Member is not null && view.Hosts.TryGetValue(one.Member.Name, out HostEtcd? host)
+                && host.Stopped is null && !(one.Entry is { } entry && ClusterView.IsHealthy(entry));
             string log = shouldReadLog ? await reasons.LogAsync(cluster.Topology, one.Member!, cancellationToken) : "";
             return Of(view, one.Member, one.Entry, log) with
             {

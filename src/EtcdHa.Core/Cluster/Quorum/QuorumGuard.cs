@@ -361,8 +361,8 @@ internal sealed class QuorumGuard(
                 : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
             if (checkFailure is not null)
             {
-                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {checkFailure}. If etcd v2 clients "
-                    + "ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
+                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {checkFailure}. "
+                    + "If etcd v2 clients ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
             }
         }
         catch (EtcdHostException e) when (e.Id == EtcdError.EtcdV2StoreInUse)
@@ -442,8 +442,10 @@ internal sealed class QuorumGuard(
 
             if (poll.IsExpired)
             {
-                string logErrors = await _reasons.LogAsync(topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
-                throw RestartTimedOut(permit.Member, settings.HealthTimeout, logErrors.Length > 0 ? logErrors : "the etcd process does not stay running");
+                string logErrors = await _reasons.LogAsync(
+                    topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
+                throw RestartTimedOut(
+                    permit.Member, settings.HealthTimeout, logErrors.Length > 0 ? logErrors : "the etcd process does not stay running");
             }
 
             await BackOff.PollAsync(permit.Member, cancellationToken);
@@ -661,7 +663,8 @@ internal sealed class QuorumGuard(
     // A member that has left the member list is not reported as unhealthy, so the health check alone would miss the loss.
     private static void RequireSameMembers(EtcdQuorum before, EtcdQuorum now, EtcdMember member)
     {
-        if (before.IsMemberListKnown && now.IsMemberListKnown && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
+        if (before.IsMemberListKnown && now.IsMemberListKnown
+            && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
         {
             throw new EtcdClusterException(EtcdError.MemberListChanged, member.Name, List(before), List(now)) { Subject = now };
         }
@@ -692,7 +695,8 @@ internal sealed class QuorumGuard(
                 return true;
             }
 
-            if (now.Find(member) is { } own && ClusterView.IsHealthy(own) && now.Quorum.Members.Any(m => m != own && !ClusterView.IsHealthy(m)))
+            if (now.Find(member) is { } own && ClusterView.IsHealthy(own)
+                && now.Quorum.Members.Any(m => m != own && !ClusterView.IsHealthy(m)))
             {
                 return false;
             }

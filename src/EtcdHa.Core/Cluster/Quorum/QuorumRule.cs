@@ -13,7 +13,8 @@ internal static class QuorumRule
     /// </summary>
     public static readonly TimeSpan StabilityPeriod = TimeSpan.FromSeconds(5);
 
-    private const string UnreachableRemedy = "Make the members reachable on their client port or over SSH, or pass the cluster's staging folder "
+    private const string UnreachableRemedy =
+        "Make the members reachable on their client port or over SSH, or pass the cluster's staging folder "
         + "with -StagingPath. Then run the command again. The quorum may depend on a member that cannot be queried.";
 
     /// <param name="stabilityPeriod">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
@@ -73,7 +74,9 @@ internal static class QuorumRule
                     "Run Compare-EtcdData to find the corrupt member, and Repair-EtcdMember to replace its data. Taking down a good member "
                     + "could leave the corrupt member in charge. If all members have the same data, run Clear-EtcdAlarm.")
             : isTooFew && missing.Length == 0
-                ? Deny(TooFewHealthyMembers, $"{numbers}", "To accept the outage, for example in a single-member cluster, use -AllowQuorumLoss.")
+                ? Deny(
+                    TooFewHealthyMembers, $"{numbers}",
+                    "To accept the outage, for example in a single-member cluster, use -AllowQuorumLoss.")
             : isTooFew && cluster.Unknown > 0 ? Wait(StateUnknown, $"{numbers}: {why}", UnreachableRemedy)
             : isTooFew ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
             : view.Leader is null
@@ -82,7 +85,8 @@ internal static class QuorumRule
             : view.StableFor < stabilityPeriod
                 ? Wait(NotStable, string.Create(
                     CultureInfo.InvariantCulture,
-                    $"the cluster has been stable for {view.StableFor.TotalSeconds:0} s of the required {stabilityPeriod.TotalSeconds:0} s"), "")
+                    $"the cluster has been stable for {view.StableFor.TotalSeconds:0} s "
+                        + $"of the required {stabilityPeriod.TotalSeconds:0} s"), "")
             : Allow(EnoughHealthyMembers, $"{numbers}");
     }
 
@@ -99,7 +103,8 @@ internal static class QuorumRule
     private static Evaluation Wait(EtcdQuorumReason reason, string text, string remedy)
         => new(EtcdQuorumVerdict.Wait, reason, text, remedy);
 
-    private static Evaluation Deny(EtcdQuorumReason reason, string text, string remedy) => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
+    private static Evaluation Deny(EtcdQuorumReason reason, string text, string remedy)
+        => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
 
     // A kubelet that is not running cannot stop or start a pod. With several etcd processes on a host, it is unclear which one a manifest
     // change would stop.
@@ -110,7 +115,8 @@ internal static class QuorumRule
                 ? Wait(KubeletDown, $"{m.Name}: the kubelet is not running, so etcd's static pod cannot be stopped or started",
                     "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.")
             : m.Host.All.Count > 1
-                ? Wait(MultipleEtcdProcesses, $"{m.Name}: {m.Host.All.Count} etcd processes run on the host: {string.Join("; ", m.Host.All)}",
+                ? Wait(
+                    MultipleEtcdProcesses, $"{m.Name}: {m.Host.All.Count} etcd processes run on the host: {string.Join("; ", m.Host.All)}",
                     "Stop the etcd process that does not belong on the host, and disable whatever starts it.")
             : null)
         .FirstOrDefault(evaluation => evaluation is not null);

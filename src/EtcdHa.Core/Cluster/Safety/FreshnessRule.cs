@@ -109,7 +109,8 @@ internal static class FreshnessRule
             yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -ReplaceCa copies it there again)";
         }
 
-        EtcdBackupScheduleSettings[] timers = [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
+        EtcdBackupScheduleSettings[] timers =
+            [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
         if (operation is not (CopyFiles or RotateCa) && topology.BackupSchedule is { } schedule && schedule == applied.BackupSchedule
             && timers.Length > 0 && !timers.Contains(schedule))
         {

@@ -93,7 +93,8 @@ internal static class UnfinishedRule
         Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
         bool keepsRollback = facts.Members.Any(h => !request.IsTarget(h.Member) && h.Version is { } version && version != desired);
         return keepsRollback || request.MayFinishUpgrade ? null
-            : Unfinished(facts, "upgrade", $"{finish} (or, if the member is lost, this command with -FinishUpgrade)", "Update-EtcdCluster -Undo");
+            : Unfinished(
+                facts, "upgrade", $"{finish} (or, if the member is lost, this command with -FinishUpgrade)", "Update-EtcdCluster -Undo");
     }
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)

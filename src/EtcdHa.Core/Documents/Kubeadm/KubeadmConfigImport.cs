@@ -169,7 +169,8 @@ internal static partial class KubeadmConfigImport
         }
     }
 
-    private static void WarnAboutAssumptions(KubeadmConfigFile[] files, KubeadmMember[] members, EtcdTopology topology, List<string> warnings)
+    private static void WarnAboutAssumptions(
+        KubeadmConfigFile[] files, KubeadmMember[] members, EtcdTopology topology, List<string> warnings)
     {
         foreach (KubeadmConfigFile file in files.Where(f => f.Config.NodeName is null || f.Config.AdvertiseAddress is null))
         {

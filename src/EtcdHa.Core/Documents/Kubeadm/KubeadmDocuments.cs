@@ -97,7 +97,7 @@ internal sealed record KubeadmDocuments
             throw Invalid("kind", kind, FieldNames.Nearest(kind, kinds) ?? "one of " + string.Join(", ", kinds));
         }
 
-        EtcdTopologyException Invalid(string field, string value, string desired)
-            => head.Error(head.Find(field)!, EtcdError.TopologyFileValueInvalid, field, value, desired);
+        EtcdTopologyException Invalid(string field, string value, string expected)
+            => head.Error(head.Find(field)!, EtcdError.TopologyFileValueInvalid, field, value, expected);
     }
 }

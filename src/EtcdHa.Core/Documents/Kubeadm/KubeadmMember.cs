@@ -72,7 +72,8 @@ internal sealed class KubeadmMember
 
     /// <summary>The arguments that have no corresponding topology field.</summary>
     public IReadOnlyList<EtcdNameValue> OwnArguments =>
-        [.. _file.Config.ExtraArgs.Where(a => !GeneratedArguments.Contains(a.Name) && !(a.Name == EtcdFlags.ListenMetricsUrls && Metrics is not null))];
+        [.. _file.Config.ExtraArgs.Where(
+            a => !GeneratedArguments.Contains(a.Name) && !(a.Name == EtcdFlags.ListenMetricsUrls && Metrics is not null))];
 
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs => _file.Config.ExtraEnvs;
 

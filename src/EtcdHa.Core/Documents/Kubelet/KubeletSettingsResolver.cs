@@ -148,7 +148,8 @@ internal static class KubeletSettingsResolver
     }
 
     // The kubelet cannot start pods if its cgroup driver differs from the runtime's.
-    private static string ValidateCgroupDriver(string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
+    private static string ValidateCgroupDriver(
+        string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
     {
         if (runtime?.CgroupDriver is { } actual && actual != given)
         {

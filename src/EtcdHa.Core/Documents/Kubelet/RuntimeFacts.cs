@@ -36,7 +36,8 @@ internal static partial class RuntimeFacts
 
     private static ObservedRuntime Containerd(string socket, ILookup<string, string> values)
     {
-        string? containerdVersion = values["containerd-version"].Select(v => NumberedVersion().Match(v)).FirstOrDefault(m => m.Success)?.Value;
+        string? containerdVersion = values["containerd-version"].Select(v => NumberedVersion().Match(v))
+            .FirstOrDefault(m => m.Success)?.Value;
         Version? version = containerdVersion is null ? null : Version.Parse(containerdVersion);
         var written = ContainerdConfig.Read(values["containerd-config"]);
         ContainerdConfig? config = values.Contains("containerd-dump") ? ContainerdConfig.Read(values["containerd-dump"]) : written;

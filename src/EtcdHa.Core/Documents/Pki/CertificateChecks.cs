@@ -203,6 +203,7 @@ internal static class CertificateChecks
         => expected is { } desired
             ? certificate.KeyAlgorithm == desired ? null
                 : $"key algorithm is {certificate.KeyAlgorithmName}, but the topology specifies {desired.KubeadmName()}"
-            : certificate.HasUnsupportedKey || certificate.IsWeak ? $"key algorithm is {certificate.KeyAlgorithmName}, which is not supported"
+            : certificate.HasUnsupportedKey || certificate.IsWeak
+                ? $"key algorithm is {certificate.KeyAlgorithmName}, which is not supported"
             : null;
 }

@@ -82,7 +82,8 @@ internal sealed class CertificateDocument
     public static CertificateDocument? TryRead(string pem, out string? problem)
     {
         IReadOnlyList<CertificateDocument?> all = ReadAll(pem);
-        problem = all.Count == 0 ? "no certificate in PEM format" + FoundBlockSuffix(pem) : all[0] is null ? "the certificate is damaged" : null;
+        problem = all.Count == 0 ? "no certificate in PEM format" + FoundBlockSuffix(pem)
+            : all[0] is null ? "the certificate is damaged" : null;
         return all.Count == 0 ? null : all[0];
     }
 

@@ -20,8 +20,8 @@ internal static class ManifestImport
 
     /// <param name="members">All members of the cluster. Cluster-wide settings that matter only during bootstrap or a first start come from
     /// the first member that has them.</param>
-    /// <exception cref="EtcdTopologyException"><c>KubeadmConfigValueUnsupported</c> and other errors of <see cref="KubeadmConfigImport"/>: the
-    /// cluster has settings that a topology cannot express.</exception>
+    /// <exception cref="EtcdTopologyException"><c>KubeadmConfigValueUnsupported</c> and other errors of <see cref="KubeadmConfigImport"/>:
+    /// the cluster has settings that a topology cannot express.</exception>
     public static ValidatedTopology Read(IReadOnlyList<ObservedMember> members, ObservedSettings settings)
     {
         ObservedPod[] pods =

@@ -100,6 +100,6 @@ internal static class StepComparer
         return new StepChange(step, path, owner, change, reason) { Difference = difference };
     }
 
-    private static EtcdHostException Blocked(HostState state, string path, string desired)
-        => new(EtcdError.HostPathTypeMismatch, state.Host, path, desired) { Subject = path };
+    private static EtcdHostException Blocked(HostState state, string path, string expected)
+        => new(EtcdError.HostPathTypeMismatch, state.Host, path, expected) { Subject = path };
 }

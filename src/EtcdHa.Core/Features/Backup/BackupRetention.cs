@@ -13,7 +13,8 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
     /// <param name="isIntact">Checks the integrity of a backup that is recorded as verified. The newest intact backup is always kept. If a
     /// cluster has no intact backup, all of its backups are kept.</param>
     public IReadOnlyList<EtcdBackup> SelectForDeletion(IEnumerable<EtcdBackup> backups, Func<EtcdBackup, bool> isIntact)
-        => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId).SelectMany(g => SelectForDeletionInCluster([.. g], isIntact))];
+        => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId)
+            .SelectMany(g => SelectForDeletionInCluster([.. g], isIntact))];
 
     private EtcdBackup[] SelectForDeletionInCluster(EtcdBackup[] backups, Func<EtcdBackup, bool> isIntact)
     {

@@ -25,8 +25,8 @@ internal static class EncryptedSnapshot
     /// <param name="certificatePaths">The recipients' certificates, in PEM or DER. The private key of any recipient can decrypt the
     /// file.</param>
     /// <param name="progress">Receives the number of bytes read so far.</param>
-    /// <exception cref="EtcdCertificateException"><c>RecipientCertificateInvalid</c>: a file contains no certificate, or the certificate's key is not
-    /// RSA.</exception>
+    /// <exception cref="EtcdCertificateException"><c>RecipientCertificateInvalid</c>: a file contains no certificate, or the certificate's
+    /// key is not RSA.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotInvalid</c>, <c>SnapshotUnwritable</c>.</exception>
     public static async Task EncryptAsync(
         string path, string target, IEnumerable<string> certificatePaths, Action<long> progress, CancellationToken cancellationToken)

@@ -29,8 +29,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     /// <param name="hasChecksum">False if the database lacks the trailing checksum that etcd's restore expects.</param>
     /// <param name="progress">Receives the number of bytes uploaded so far.</param>
-    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotBootFailed</c>: etcd does not start from the snapshot, or no etcd
-    /// is running on the host.</exception>
+    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotBootFailed</c>: etcd does not start from the snapshot, or no
+    /// etcd is running on the host.</exception>
     public async Task<BootedSnapshot> RunAsync(
         RemoteFile file, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
     {
@@ -45,7 +45,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
                 "prepare the snapshot test", PrepareScript(own.Id, file.Length), ShortTime, cancellationToken);
             begun.ThrowIfNotWritten();
             await file.UploadAsync(session, $"{_folder}/snapshot.db", progress, cancellationToken);
-            RemoteOutput answer = await session.RunAsync("start etcd with the snapshot", BootScript(hasChecksum), LongTime, cancellationToken);
+            RemoteOutput answer = await session.RunAsync(
+                "start etcd with the snapshot", BootScript(hasChecksum), LongTime, cancellationToken);
             return answer.ExitCode == 0 ? Read(answer.Answer) : throw NotBooted(RemoteText.LastLines(answer.ErrorOutput.Span));
         }
         finally

@@ -3,11 +3,12 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>Decides which phases of a CA rotation run, and in which order.</summary>
 internal static class RotationOrder
 {
-    private static readonly EtcdCaRotationPhase[] All = [EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue, EtcdCaRotationPhase.RemoveOldCa];
+    private static readonly EtcdCaRotationPhase[] All =
+        [EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue, EtcdCaRotationPhase.RemoveOldCa];
 
     /// <summary>
-    /// Returns the phases to run. A full rotation resumes with the phase that was started last, because each phase skips work that is already
-    /// done.
+    /// Returns the phases to run. A full rotation resumes with the phase that was started last, because each phase skips work that is
+    /// already done.
     /// </summary>
     /// <param name="begun">The phase that was started last, or null if no rotation is in progress.</param>
     /// <param name="isRollback">Whether the rotation is being rolled back.</param>

@@ -246,7 +246,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         if (others.Length > 0)
         {
             throw new EtcdHostException(
-                EtcdError.CertificatesDirectoryMismatch, session.HostName, string.Join(", ", others), context.Topology.CertificatesDirectory)
+                EtcdError.CertificatesDirectoryMismatch, session.HostName, string.Join(", ", others),
+                context.Topology.CertificatesDirectory)
             { Subject = member };
         }
     }
@@ -298,7 +299,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         string signer = CertificateDocument.TryRead(ca.CertificatePem, out _)!.Sha256;
         EtcdCertificateStatus[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.CaName)];
-        if (CertificateDocument.ReadAll(seen.CaPem).Count(ca => ca?.Sha256 == signer) < files.Length)
+        if (CertificateDocument.ReadAll(seen.CaPem).Count(trusted => trusted?.Sha256 == signer) < files.Length)
         {
             string paths = string.Join(", ", files.Select(f => f.Path));
             throw new EtcdHostException(EtcdError.RenewalCaMismatch, session.HostName, paths, _folder.CaCertificatePath)
@@ -339,7 +340,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
-        return (renewal.Names.Contains(Name) ? null : ClientCertificateFiles.CreateTemporary(_folder, context.Topology, renewal.Member, Name))
+        return (renewal.Names.Contains(Name)
+            ? null
+            : ClientCertificateFiles.CreateTemporary(_folder, context.Topology, renewal.Member, Name))
             ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 

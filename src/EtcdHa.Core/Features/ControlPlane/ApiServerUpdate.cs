@@ -36,8 +36,8 @@ internal sealed class ApiServerUpdate(
 
     /// <summary>Inspects the host. Changes nothing.</summary>
     /// <param name="mayBeOthers">Whether to accept an API server that currently uses none of the members.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>, <c>ApiServerCertificatePathMismatch</c>, <c>ApiServerUsesOtherEtcd</c>,
-    /// <c>ApiServerManifestUnsupported</c>, <c>ApiServerKubeletStopped</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>, <c>ApiServerCertificatePathMismatch</c>,
+    /// <c>ApiServerUsesOtherEtcd</c>, <c>ApiServerManifestUnsupported</c>, <c>ApiServerKubeletStopped</c>.</exception>
     public async Task ObserveAsync(bool mayBeOthers, CancellationToken cancellationToken)
     {
         (server.Found, IReadOnlyList<EtcdExternalEndpoint> rows) =
@@ -80,8 +80,8 @@ internal sealed class ApiServerUpdate(
 
     /// <summary>Updates the client files and the manifest if they differ, and waits until the API server is ready.</summary>
     /// <param name="member">The member whose API server client certificate is used.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>: a member would not serve the API server, and nothing was changed.
-    /// <c>ApiServerManifestChanged</c>, <c>ApiServerRestartTimeout</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>: a member would not serve the API server, and nothing was
+    /// changed. <c>ApiServerManifestChanged</c>, <c>ApiServerRestartTimeout</c>.</exception>
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = await RequireServedAsync(member, cancellationToken);

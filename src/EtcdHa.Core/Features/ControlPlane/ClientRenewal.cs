@@ -40,7 +40,8 @@ internal sealed class ClientRenewal(
         IReadOnlyList<EtcdCertificateStatus> found = await files.OfApiServerAsync(session, cancellationToken);
         string[] others = [.. found.Where(f => f.Path != UnixPath.Join(Directory, f.Name + ".crt")).Select(f => f.Path)];
         _old = mustBeOurs && others.Length > 0
-            ? throw new EtcdHostException(EtcdError.ApiServerCertificatePathMismatch, session.HostName, string.Join(", ", others), Directory)
+            ? throw new EtcdHostException(
+                EtcdError.ApiServerCertificatePathMismatch, session.HostName, string.Join(", ", others), Directory)
             {
                 Subject = session.HostName,
             }

@@ -289,7 +289,8 @@ internal sealed partial class ClusterImporter(
     private static TimeSpan? ValidityOf(CertificateDocument? certificate)
     {
         TimeSpan lifetime = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;
-        return new[] { lifetime, lifetime - TimeSpan.FromMinutes(5) }.Where(t => t > default(TimeSpan) && t.Ticks % TimeSpan.TicksPerHour == 0)
+        return new[] { lifetime, lifetime - TimeSpan.FromMinutes(5) }
+            .Where(t => t > default(TimeSpan) && t.Ticks % TimeSpan.TicksPerHour == 0)
             .Cast<TimeSpan?>().FirstOrDefault();
     }
 

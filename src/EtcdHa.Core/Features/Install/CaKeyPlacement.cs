@@ -25,7 +25,8 @@ internal static class CaKeyPlacement
     public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> allFacts)
     {
         // If the CA does not exist yet, the cluster is new. Otherwise, the cluster is new only if every host was inspected and is new.
-        bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates || (allFacts.Count == topology.Members.Count && allFacts.All(IsNew));
+        bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates
+            || (allFacts.Count == topology.Members.Count && allFacts.All(IsNew));
         return MayChoose(topology) && isFirstBuild ? topology with { CaKeyHost = DefaultHost(topology, stagingPath) } : topology;
     }
 

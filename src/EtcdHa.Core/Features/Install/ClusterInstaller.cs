@@ -41,7 +41,8 @@ internal sealed class ClusterInstaller
         // Use the flags of the current steps, but keep the step numbers of the approved plan.
         _recorder = new(_run, context.Events, context.Clock)
         {
-            Steps = [.. approved.Steps.Select(s => PlanDrift.FindMatchingStep(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
+            Steps = [.. approved.Steps.Select(
+                s => PlanDrift.FindMatchingStep(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
         };
         _recorder.Steps.Where(s => PlanDrift.FindMatchingStep(s, Plan.Steps) is null).ToList().ForEach(_recorder.AlreadyDone);
         Members = new(context, request, planned, _recorder, _failures);

@@ -58,7 +58,10 @@ internal sealed class FilesPhase : HostPhase
         if (wrong.Length > 0)
         {
             (string host, string folder) = (facts.Target.HostName, facts.Target.Topology.CertificatesDirectory);
-            throw new EtcdHostException(EtcdError.HostPrivateKeysMissing, host, folder, string.Join(", ", wrong)) { Subject = facts.Member };
+            throw new EtcdHostException(EtcdError.HostPrivateKeysMissing, host, folder, string.Join(", ", wrong))
+            {
+                Subject = facts.Member,
+            };
         }
 
         // If the host has no openssl to read the key, compare the key's certificate instead.

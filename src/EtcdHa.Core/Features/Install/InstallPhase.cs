@@ -126,7 +126,8 @@ internal static class InstallPhase
 
         // An interrupted first install may have configured a kubelet without starting it. The next phase starts it.
         string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsEmpty).Select(facts => facts.Member.Name)];
-        rows = [.. rows.Where(r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
+        rows = [.. rows.Where(
+            r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
 
         // Skip warnings that the installation fixes: the plan already showed them as steps.
         foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall))

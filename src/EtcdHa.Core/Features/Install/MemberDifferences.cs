@@ -74,7 +74,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
                 ? OfManifest(c, found)
                 : OfChange(c)),
         .. (facts.Answer.Of(ManifestFolder.Query)?.Others ?? []).Select(path => Row(
-            EtcdDifferenceKind.UnexpectedFile, path, null, "present (the kubelet runs every file in this folder)", EtcdCheckSeverity.Warning)),
+            EtcdDifferenceKind.UnexpectedFile, path, null, "present (the kubelet runs every file in this folder)",
+            EtcdCheckSeverity.Warning)),
         .. OfProcess(),
     ];
 

@@ -69,7 +69,8 @@ internal static class PlanDrift
             else if (step.After != planned.After && !(IsGeneratedInRun(planned) && step.After with { Sha256 = null } == planned.After))
             {
                 yield return Text(
-                    step, $"was planned as {Describe(planned.After)}, but the topology and staging folder now require {Describe(step.After)}");
+                    step,
+                    $"was planned as {Describe(planned.After)}, but the topology and staging folder now require {Describe(step.After)}");
             }
             else if (step.RestartsEtcd && !planned.RestartsEtcd)
             {
@@ -95,7 +96,8 @@ internal static class PlanDrift
 
     // When an interrupted run resumes, a unit may restart for a different reason and fewer certificates are missing. Neither is drift.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
-        => step.RestartsUnit is null && !IsGeneratedInRun(planned) && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
+        => step.RestartsUnit is null && !IsGeneratedInRun(planned)
+            && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
     // Ignore the numbers: member counts may change as long as quorum is kept, but the effect on a running etcd must stay the same.

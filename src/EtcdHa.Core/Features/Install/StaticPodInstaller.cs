@@ -16,8 +16,9 @@ internal static class StaticPodInstaller
     /// <param name="expected">The expected state of the member's files; null to skip the check.</param>
     /// <exception cref="EtcdHostException">
     /// <c>MemberFilesInvalid</c>: files that etcd needs are missing or invalid; nothing was changed. <c>DataDirectoryStale</c>,
-    /// <c>DataDirectoryNotAdoptable</c>, <c>DataDirectoryInUse</c>: etcd would start on data that is not this member's; nothing was changed.
-    /// <c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>: only with <see cref="EtcdManifestGenerator.Kubeadm"/>.
+    /// <c>DataDirectoryNotAdoptable</c>, <c>DataDirectoryInUse</c>: etcd would start on data that is not this member's; nothing was
+    /// changed. <c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>: only with
+    /// <see cref="EtcdManifestGenerator.Kubeadm"/>.
     /// </exception>
     public static async Task<EtcdStaticPod> InstallAsync(
         HostSession session, MemberTarget target, ExpectedFiles? expected, EtcdManifestGenerator generator, StepTools tools,

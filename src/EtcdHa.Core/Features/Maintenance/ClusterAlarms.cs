@@ -106,7 +106,10 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     {
         if (view.Quorum.Members.FirstOrDefault(m => m.Member is null) is { } other)
         {
-            throw new EtcdClusterException(EtcdError.DatabaseSizeUnknown, other.Name, "the member is not in the topology") { Subject = other };
+            throw new EtcdClusterException(EtcdError.DatabaseSizeUnknown, other.Name, "the member is not in the topology")
+            {
+                Subject = other,
+            };
         }
 
         EtcdDefragmentation[] full =

@@ -150,7 +150,10 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         if (free < needed)
         {
             (string freeText, string neededText) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));
-            throw new EtcdClusterException(EtcdError.DefragmentationDiskSpaceInsufficient, member.Name, path, freeText, neededText) { Subject = member };
+            throw new EtcdClusterException(EtcdError.DefragmentationDiskSpaceInsufficient, member.Name, path, freeText, neededText)
+            {
+                Subject = member,
+            };
         }
     }
 

@@ -44,7 +44,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             async (member, token) => await MemberStop.StartAsync(QuorumGuard, await Context.Hosts.OpenAsync(member, token), member, token),
             cancellationToken);
         ClusterView view =
-            await MemberStop.WaitUntilHealthyAsync(QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
+            await MemberStop.WaitUntilHealthyAsync(
+                QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
 
         // If the cluster had a quorum, the quorum guard has already compared each member's data.
         if (!hadQuorum)

@@ -41,8 +41,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public Task RequireNotForeignAsync(CancellationToken cancellationToken)
         => context.Guard?.CheckNewHostAsync(Member, cancellationToken) ?? Task.CompletedTask;
 
-    /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, and <c>UpgradeSkipsVersion</c> or <c>DowngradeUnsupported</c> if the member's
-    /// etcd cannot join the others.</exception>
+    /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, and <c>UpgradeSkipsVersion</c> or <c>DowngradeUnsupported</c> if the
+    /// member's etcd cannot join the others.</exception>
     public Task RequireSafeJoinAsync(CancellationToken cancellationToken) => Task.WhenAll(
         _quorumGuard.RequireAsync(
             Topology.Members,
@@ -219,7 +219,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsMemberListKnown, cancellationToken)).Quorum;
             if (!now.IsMemberListKnown)
             {
-                throw new EtcdClusterException(EtcdError.MemberListUnavailable, Topology, string.Join("; ", now.Problems)) { Subject = now };
+                throw new EtcdClusterException(EtcdError.MemberListUnavailable, Topology, string.Join("; ", now.Problems))
+                {
+                    Subject = now,
+                };
             }
 
             if (seen.DataIds is { } ids && now.Members.FirstOrDefault(m => m.Id == EtcdIds.Hex(ids.MemberId)) is { } still)
@@ -297,18 +300,22 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     // as reachable.
     private Task RequireReachableAsync(CancellationToken cancellationToken)
     {
-        var desired = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
-        string script = HostQuery.Join([ReachabilityCheck.Script([(desired.Member, desired.Port)])], mayFail: true);
+        var peerEndpoint = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
+        string script = HostQuery.Join([ReachabilityCheck.Script([(peerEndpoint.Member, peerEndpoint.Port)])], mayFail: true);
         return context.ForEachHostAsync(
             Topology.Members.Where(m => m.Name != Member.Name),
             async (other, token) =>
             {
                 HostSession session = await context.Hosts.OpenAsync(other, token);
                 RemoteOutput answer = await session.RunAsync("test a connection", script, TimeSpan.FromSeconds(30), token);
-                CheckResult reachability = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
+                CheckResult reachability = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [peerEndpoint]).Single();
                 if (reachability.Severity == EtcdCheckSeverity.Error)
                 {
-                    throw new EtcdHostException(EtcdError.PreflightFailed, session.HostName, $"{reachability.Finding}. {reachability.Remedy}") { Subject = other };
+                    throw new EtcdHostException(
+                        EtcdError.PreflightFailed, session.HostName, $"{reachability.Finding}. {reachability.Remedy}")
+                    {
+                        Subject = other,
+                    };
                 }
             },
             cancellationToken);
@@ -326,7 +333,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     // etcd allows promotion at 90 % of the leader's index. That can be far behind, and a few entries can hold a lot of data, so this limit
     // is stricter.
-    private static ulong MaxLag(ulong desired) => Math.Clamp(desired / 100, 10, 1000);
+    private static ulong MaxLag(ulong newest) => Math.Clamp(newest / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -336,14 +343,15 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
             EtcdQuorumMember? found = view.Find(Member);
             ulong raftIndex = found?.Health?.RaftIndex ?? 0;
-            ulong desired = view.Quorum.Members.Max(m => m.Health?.RaftIndex) ?? 0;
-            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && raftIndex + MaxLag(desired) >= desired))
+            ulong newest = view.Quorum.Members.Max(m => m.Health?.RaftIndex) ?? 0;
+            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && raftIndex + MaxLag(newest) >= newest))
             {
                 return found;
             }
 
             string how = found?.Health is { Healthy: true }
-                ? string.Create(CultureInfo.InvariantCulture, $"{raftIndex} of {desired} entries, {100 * raftIndex / Math.Max(1, desired)} %")
+                ? string.Create(
+                    CultureInfo.InvariantCulture, $"{raftIndex} of {newest} entries, {100 * raftIndex / Math.Max(1, newest)} %")
                 : found?.Reason ?? "the member is not in etcd's member list";
             context.Events.Progress(Member, $"Waiting for the member to catch up: {how}");
             if (!await poll.NextAsync(cancellationToken))

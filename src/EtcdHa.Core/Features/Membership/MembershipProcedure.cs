@@ -80,7 +80,9 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
             ],
             Apply = token => UpdateTopologyAsync(changed, desired, warnings, token),
         },
-        new("verify-cluster", status == EtcdMembershipStatus.Removed ? "Count the healthy members" : "Verify the member's health and its data")
+        new(
+            "verify-cluster",
+            status == EtcdMembershipStatus.Removed ? "Count the healthy members" : "Verify the member's health and its data")
         {
             Verify = token => VerifyAsync(changed, status, token),
         },

@@ -46,7 +46,8 @@ internal sealed class DiskSpaceCheck : IHostCheck
         (long needed, long recommended) = isData ? (128 * MiB, 3 * EtcdQuota.Of(subject.Topology, subject.Member))
             : path == KubeletDirectory ? (16 * MiB, 512 * MiB)
             : (4 * MiB, 16 * MiB);
-        string finding = $"{path} has {Size(free)}" + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
+        string finding = $"{path} has {Size(free)}"
+            + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
         string freeSpaceRemedy = $"Free up space on the file system of {path}";
         CheckResult result = free + held < needed || inodes < InodeErrorThreshold
             ? Error(Kind, $"{finding}; at least {Size(needed)} and {InodeErrorThreshold} inodes are required", $"{freeSpaceRemedy}.")
@@ -54,7 +55,9 @@ internal sealed class DiskSpaceCheck : IHostCheck
                 ? Warn(Kind, $"{finding}: low on inodes", $"Remove files from the file system of {path}, or re-create it with more inodes.")
             : free + held >= recommended ? Pass(Kind, finding)
             : isData ? Warn(
-                Kind, $"{finding}; {Size(recommended)} is recommended (three times etcd's quota, for the database, snapshots and defragmentation)",
+                Kind,
+                $"{finding}; {Size(recommended)} is recommended "
+                    + "(three times etcd's quota, for the database, snapshots and defragmentation)",
                 $"{freeSpaceRemedy}, or lower {EtcdQuota.Flag}.")
             : Warn(Kind, $"{finding}; {Size(recommended)} is recommended", $"{freeSpaceRemedy}.");
         return result with { Value = free };

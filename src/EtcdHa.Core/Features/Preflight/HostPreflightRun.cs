@@ -71,7 +71,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
         }
 
         Task<RemoteAnswer> probe = RunAsync(
-            EtcdHostCheckKind.Reachability, "test connections", [ReachabilityCheck.Script(endpoints), ImageCheck.Script(subject, Inspection)],
+            EtcdHostCheckKind.Reachability, "test connections",
+            [ReachabilityCheck.Script(endpoints), ImageCheck.Script(subject, Inspection)],
             ProbeTimeout, cancellationToken);
         if (!subject.Options.SkipDiskLatency)
         {

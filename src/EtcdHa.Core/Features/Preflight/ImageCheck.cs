@@ -81,7 +81,8 @@ internal static class ImageCheck
                 kind, $"{absent}: the kubelet will pull it before etcd starts; {host}:{port} is reachable",
                 "Run Install-EtcdImage to pull the image in advance."),
             [not "no-tool" and var code, var output] => Warn(
-                kind, $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.DescribeFailure(code, output)})",
+                kind,
+                $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.DescribeFailure(code, output)})",
                 $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. Otherwise, {remedy}."),
             _ => Warn(
                 kind, $"{absent}: the kubelet has to pull it before etcd starts",
@@ -112,7 +113,8 @@ internal static class ImageCheck
             : r)];
     }
 
-    private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(PreflightSubject subject, HostAnswer inspection)
+    private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(
+        PreflightSubject subject, HostAnswer inspection)
     {
         try
         {

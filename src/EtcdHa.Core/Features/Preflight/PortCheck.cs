@@ -54,7 +54,8 @@ internal sealed class PortCheck : IHostCheck
         return
         [
             .. Desired(subject).Select(desired => OfPort(
-                subject, desired.Key, Array.Find(sockets, s => desired.Any(w => s.ConflictsWith(IPAddress.Parse(w.Host), w.Port))), listeners)),
+                subject, desired.Key, Array.Find(sockets, s => desired.Any(w => s.ConflictsWith(IPAddress.Parse(w.Host), w.Port))),
+                listeners)),
             others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd listens on the host")
                 : Warn(
                     EtcdHostCheckKind.OtherEtcd, "another etcd listens on the host: " + others,

@@ -63,7 +63,8 @@ internal static class ReachabilityCheck
     /// <summary>
     /// Returns the text after the last colon, such as the reason in "mkdir: cannot create directory 'x': Permission denied".
     /// </summary>
-    public static string Reason(string output) => output[(output.LastIndexOf(": ", StringComparison.Ordinal) is >= 0 and int at ? at + 2 : 0)..];
+    public static string Reason(string output)
+        => output[(output.LastIndexOf(": ", StringComparison.Ordinal) is >= 0 and int at ? at + 2 : 0)..];
 
     private static bool IsTimeout(string code, string output)
         => code is "124" or "143" || output.Contains("timed out", StringComparison.OrdinalIgnoreCase);

@@ -13,7 +13,7 @@ internal sealed class SystemdCheck : IHostCheck
 
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
-        string version = answer.Value("systemd") is { Length: > 0 } version ? version : "systemd";
+        string version = answer.Value("systemd") is { Length: > 0 } value ? value : "systemd";
         yield return answer.Value("init") switch
         {
             "systemd" => Pass(EtcdHostCheckKind.Systemd, $"{version} is process 1", version),

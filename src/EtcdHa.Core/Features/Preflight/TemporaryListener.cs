@@ -41,7 +41,9 @@ internal static class TemporaryListener
         echo 'listener-started|'
         setsid timeout {{(int)MaxLifetime.TotalSeconds}} "$program" --accept $options /bin/true {{marker}} </dev/null >/dev/null 2>&1 3<&- &
         tries=0
-        while [ "$tries" -lt 100 ] && kill -0 $! 2>/dev/null && ! is_taken "${ports##* }"; do tries=$((tries + 1)); sleep 0.02; read_sockets; done
+        while [ "$tries" -lt 100 ] && kill -0 $! 2>/dev/null && ! is_taken "${ports##* }"; do
+            tries=$((tries + 1)); sleep 0.02; read_sockets
+        done
         for port in $ports; do if is_taken "$port"; then printf 'listener|%s\n' "$port"; fi; done
 
         """;

@@ -24,7 +24,11 @@ internal sealed class WritablePathCheck : IHostCheck
             if [ "$as $place" != "${tried-}" ]; then
                 probe=$place/.etcdha.$id tried="$as $place"
                 try='mkdir -- "$1" || exit; printf x > "$1/probe"; code=$?; rm -rf -- "$1"; exit "$code"'
-                if tool_output=$($as sh -c "$try" sh "$probe" 2>&1); then tool_output=; else tool_output=$(printf '%s\n' "${tool_output:-failed}" | last_line); fi
+                if tool_output=$($as sh -c "$try" sh "$probe" 2>&1); then
+                    tool_output=
+                else
+                    tool_output=$(printf '%s\n' "${tool_output:-failed}" | last_line)
+                fi
                 probe=
             fi
             printf 'writable|%s|%s\n' "$tool_output" "$2"

@@ -53,8 +53,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
     }
 
-    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>: the cluster has a quorum, or could regain one.
-    /// <c>SurvivorDataMissing</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>: the cluster has a quorum, or could regain
+    /// one. <c>SurvivorDataMissing</c>.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdQuorum now = (await quorumGuard.ObserveAsync([], cancellationToken)).Quorum;

@@ -49,7 +49,8 @@ internal sealed class RecoveryOptions(ClusterContext context)
     private static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all)
     {
         long? newest = all.Max(o => o.Revision);
-        return all.OrderByDescending(o => (o.Revision, o.Index)).Select(o => o with { DataLoss = o.DataLoss + RevisionRange(o.Revision, newest) });
+        return all.OrderByDescending(o => (o.Revision, o.Index))
+            .Select(o => o with { DataLoss = o.DataLoss + RevisionRange(o.Revision, newest) });
     }
 
     private async Task<MemberData> ObserveHostAsync(EtcdMember member, EtcdQuorum now, CancellationToken cancellationToken)

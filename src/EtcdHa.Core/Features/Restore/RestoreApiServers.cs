@@ -87,7 +87,8 @@ internal sealed class RestoreApiServers(
                 (await ControlPlaneInspector.InspectApiServerAsync(host.Session, topology, cancellationToken)).Rows))
         {
             events.Warning($"The API server on {host.HostName} will not be restarted, because it uses no member of {topology}: "
-                + $"{string.Join(", ", manifest.Servers)}. To point it at the restored cluster, run Update-EtcdExternalConfig -AllowOtherCluster.");
+                + $"{string.Join(", ", manifest.Servers)}. "
+                + "To point it at the restored cluster, run Update-EtcdExternalConfig -AllowOtherCluster.");
         }
         else if (host.Exists)
         {

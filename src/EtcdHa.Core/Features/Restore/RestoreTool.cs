@@ -42,7 +42,8 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanBum
             printf '%s\n' "$help" >&2
 
             """.ReplaceLineEndings("\n");
-        RemoteOutput answer = await session.RunAsync("find etcd's restore tool", findScript, QueryTimeout, cancellationToken, repeatable: true);
+        RemoteOutput answer = await session.RunAsync(
+            "find etcd's restore tool", findScript, QueryTimeout, cancellationToken, repeatable: true);
         return answer.ThrowIfFailed().Answer.Value("program") is { } program
             ? new(functions, program, answer.Answer.Value("bump") is not null)
             : throw Missing(RemoteText.LastLines(answer.ErrorOutput.Span));

@@ -14,7 +14,9 @@ internal static class ReportSummarizer
         EtcdPlanStepResult[]? done = material.Run is null ? null
             : [.. material.Run.Steps.Where(s => s.Outcome == EtcdPlanStepOutcome.Done)];
         ReportHealth[] healthResults = [.. report.Members.Select(m => m.Health).OfType<ReportHealth>()];
-        bool? healthy = healthResults.Length == 0 ? null : healthResults.Length == report.Members.Count && healthResults.All(h => h.Healthy);
+        bool? healthy = healthResults.Length == 0
+            ? null
+            : healthResults.Length == report.Members.Count && healthResults.All(h => h.Healthy);
         return new ReportSummary
         {
             Healthy = healthy,

@@ -24,7 +24,8 @@ internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnl
     public string EffectText => Effect is null ? "" : string.Create(
         CultureInfo.InvariantCulture,
         $"etcd on {string.Join(", ", Effect.Member)} stops; {Effect.Remaining} of {Effect.Voters} stay healthy, quorum {Effect.Quorum}")
-        + (!Effect.KeepsQuorum ? ": QUORUM IS LOST" : Effect.Reason == EtcdQuorumReason.QuorumAlreadyLost ? "; quorum is already lost" : "");
+        + (!Effect.KeepsQuorum ? ": QUORUM IS LOST"
+            : Effect.Reason == EtcdQuorumReason.QuorumAlreadyLost ? "; quorum is already lost" : "");
 }
 
 /// <summary>Removes members from their hosts. Their files are renamed, not deleted.</summary>

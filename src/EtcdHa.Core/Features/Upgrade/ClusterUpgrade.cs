@@ -62,7 +62,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// version or the oldest running version.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
-        .FirstOrDefault(m => m is not null && Installed(view, m) is { } installedVersion && (installedVersion == Next || installedVersion == _oldest)
+        .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
             && view.Hosts[m.Name].IsKubeletRunning);
 
     private EtcdTopology Now => view.Quorum.Topology;
@@ -171,7 +171,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         if (_oldest is null || VersionOf(desired) is not { } version)
         {
             yield return Row(
-                EtcdUpgradeCheckKind.UpgradePath, _oldest is null ? "no member reports its version" : $"{desired.ImageTag} is not a version",
+                EtcdUpgradeCheckKind.UpgradePath,
+                _oldest is null ? "no member reports its version" : $"{desired.ImageTag} is not a version",
                 EtcdCheckSeverity.Error, "Specify a version, such as 3.5.30, and check the cluster with Test-EtcdClusterHealth.");
             yield break;
         }

@@ -153,7 +153,9 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
     // The point of no return lies inside the phase: it is the restart of the last member with the old minor version.
     private static string RollbackNotice(UpgradeState state, EtcdTopology hop)
-        => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop) ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK" : "";
+        => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop)
+            ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK"
+            : "";
 
     private PlanRequest Install(UpgradeState state, EtcdTopology hop)
         => new(hop, state.MembersOf(hop), Context.StagingPath, request.Install);

@@ -142,7 +142,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         EtcdCertificateFinding?[] findings =
         [
             wrongKey is null ? null : new(EtcdCertificateState.KeyMismatch, $"its key {file.KeyPath} {wrongKey}"),
-            IsAccessibleToOthers(key, OthersRead) ? new(EtcdCertificateState.InsecurePermissions, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}") : null,
+            IsAccessibleToOthers(key, OthersRead)
+                ? new(EtcdCertificateState.InsecurePermissions, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}")
+                : null,
             IsAccessibleToOthers(certificate, OthersWrite)
                 ? new(EtcdCertificateState.InsecurePermissions, $"its mode is {StepChange.Octal(certificate.Mode)}") : null,
         ];

@@ -47,7 +47,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     {
         if (Document is not { } own || staged.Document is not { } other || own.Sha256 == other.Sha256 || own.NotAfter < now
             || own.CommonName != other.CommonName
-            || !CertificateDocument.ReadAll(ca.Pem).Any(ca => ca is not null && own.WhyNotSignedBy(ca) is null))
+            || !CertificateDocument.ReadAll(ca.Pem).Any(issuer => issuer is not null && own.WhyNotSignedBy(issuer) is null))
         {
             return false;
         }

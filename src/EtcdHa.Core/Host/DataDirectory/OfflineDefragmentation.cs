@@ -34,8 +34,8 @@ internal static class OfflineDefragmentation
         """).ReplaceLineEndings("\n");
 
     /// <summary>
-    /// Returns a script that defragments after <see cref="MoveAsideScript.Stop"/>. The manifest is put back even on failure, and the database
-    /// keeps its owner.
+    /// Returns a script that defragments after <see cref="MoveAsideScript.Stop"/>. The manifest is put back even on failure, and the
+    /// database keeps its owner.
     /// </summary>
     public static string Run(string data) => $$"""
         back_at_end

@@ -37,7 +37,8 @@ internal static class StaleData
             : how == EtcdStaleData.MoveAside
                 ? [.. changes.Select(c => c.Step is MoveAsideStep ? c with { Change = EtcdChange.MovedAside, Reason = found.Text } : c)]
             : throw new EtcdHostException(
-                how == EtcdStaleData.Adopt ? EtcdError.DataDirectoryNotAdoptable : EtcdError.DataDirectoryStale, target.HostName, found.Text)
+                how == EtcdStaleData.Adopt ? EtcdError.DataDirectoryNotAdoptable : EtcdError.DataDirectoryStale,
+                target.HostName, found.Text)
             {
                 Subject = target.Member,
             };

@@ -23,8 +23,8 @@ internal static class V2StoreCheck
     public static string Find(string runner) => $"{runner}{Program} --help > /dev/null\n";
 
     /// <summary>
-    /// Returns a script that runs the check after <see cref="MoveAsideScript.Stop"/>, and installs the new manifest unless v2 data was found.
-    /// Prints <c>check-failed|why</c> if etcdutl fails for another reason.
+    /// Returns a script that runs the check after <see cref="MoveAsideScript.Stop"/>, and installs the new manifest unless v2 data was
+    /// found. Prints <c>check-failed|why</c> if etcdutl fails for another reason.
     /// </summary>
     /// <param name="data">The data directory, which the runner mounts at <c>/restore</c>.</param>
     /// <param name="log">The write-ahead log directory. If etcdutl cannot find the log, it reports no v2 data.</param>

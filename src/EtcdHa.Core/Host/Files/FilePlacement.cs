@@ -26,13 +26,13 @@ internal static class FilePlacement
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StepChange> changes, HostState state, StepTools tools, CancellationToken cancellationToken)
     {
-        StepChange[] desired = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep)];
-        if (desired.Length > 0)
+        StepChange[] pending = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep)];
+        if (pending.Length > 0)
         {
-            await tools.ApplyAsync(desired, () => session.PlaceAsync(changes, state, cancellationToken), cancellationToken);
+            await tools.ApplyAsync(pending, () => session.PlaceAsync(changes, state, cancellationToken), cancellationToken);
         }
 
-        foreach (StepChange change in desired)
+        foreach (StepChange change in pending)
         {
             tools.Log.Verbose($"{session.HostName}: {change.Change} {change.Path} ({change.Reason})");
         }

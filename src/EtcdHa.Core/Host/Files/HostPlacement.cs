@@ -23,14 +23,14 @@ internal static class HostPlacement
     public static (string Script, IReadOnlyList<ReadOnlyMemory<byte>> Inputs) Script(
         IEnumerable<StepChange> changes, HostState state, string placement, int attempt = 1)
     {
-        StepChange[] desired = [.. changes.Where(c => c.Change != EtcdChange.Unchanged)];
-        StagedChange[] all = Stages(desired, state);
+        StepChange[] pending = [.. changes.Where(c => c.Change != EtcdChange.Unchanged)];
+        StagedChange[] all = Stages(pending, state);
         StagedChange[] files = [.. all.Where(f => !f.Step.IsInHome)];
         StagedChange[] own = [.. all.Where(f => f.Step.IsInHome)];
         string id = string.Create(CultureInfo.InvariantCulture, $"{placement}.{attempt}");
         string[] lines =
         [
-            .. desired.Where(c => c.Step is DirectoryStep)
+            .. pending.Where(c => c.Step is DirectoryStep)
                 .Select(c => Line("make_directory", c.Path, StepChange.Octal(((DirectoryStep)c.Step).Mode))),
             .. MakeStages(files, id),
             .. StageAll(files),
@@ -44,11 +44,11 @@ internal static class HostPlacement
     private static string OwnScript(StagedChange[] file, string id) => "set -eu; umask 077; input() { cat; }\n" + Functions
         + string.Join('\n', [.. MakeStages(file, id), .. StageAll(file), .. PutAll(file)]) + "\n";
 
-    private static StagedChange[] Stages(StepChange[] desired, HostState state)
+    private static StagedChange[] Stages(StepChange[] pending, HostState state)
     {
         var directories = new List<string>();
         var files = new List<StagedChange>();
-        foreach (StepChange change in desired)
+        foreach (StepChange change in pending)
         {
             if (change.Step is FileStep step)
             {

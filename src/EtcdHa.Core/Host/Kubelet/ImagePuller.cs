@@ -123,7 +123,8 @@ internal static class ImagePuller
             ? KubeadmImages.All(topology).First(i => i.Repository.EndsWith("/pause", StringComparison.Ordinal)).Image
             : null);
 
-    /// <exception cref="EtcdHostException"><c>ImageToolNotFound</c>, and the errors of <see cref="KubeletSettingsResolver.RuntimeFor"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>ImageToolNotFound</c>, and the errors of
+    /// <see cref="KubeletSettingsResolver.RuntimeFor"/>.</exception>
     public static (ImageTool Tool, ObservedRuntime? Runtime) Choose(MemberTarget target, KubeletFacts facts, List<string> warnings)
     {
         string? endpoint = target.Kubelet.ContainerRuntimeEndpoint;

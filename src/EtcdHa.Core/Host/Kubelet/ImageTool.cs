@@ -4,8 +4,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>A command-line tool that pulls images, and its shell commands.</summary>
-/// <param name="Inspect">The command that prints details of <c>$image</c>, including its ID or digest. It prints nothing or fails if the image
-/// is absent.</param>
+/// <param name="Inspect">The command that prints details of <c>$image</c>, including its ID or digest. It prints nothing or fails if the
+/// image is absent.</param>
 /// <param name="Pull">The command that pulls <c>$image</c>. ctr reads the registry's mirrors from the directory <c>$hosts</c>.</param>
 /// <param name="Run">The command prefix that runs a program from <c>$image</c>, without a network and with <c>$folder</c> mounted at
 /// <c>/restore</c>; null if the tool can only run pods.</param>

@@ -118,7 +118,7 @@ internal static class KubeletInstaller
             List<string> warnings = [.. settings.Warnings];
             IReadOnlyList<StepChange> changes = KubeletCustomSettings.Keep(
                 StepComparer.Compare(MemberSteps.KubeletService(options, settings), answer.State), answer, options, settings, warnings);
-            return new(settings with { Warnings = warnings }, facts.Version is { Length: > 0 } installedVersion ? installedVersion : null, unit, changes);
+            return new(settings with { Warnings = warnings }, facts.Version is { Length: > 0 } version ? version : null, unit, changes);
         }
     }
 
@@ -143,7 +143,10 @@ internal static class KubeletInstaller
         {
             string journal = KubeletJournal.Excerpt(answer.Text);
             string errorText = journal.Length > 0 ? journal : RemoteText.LastLines(restarted.ErrorOutput.Span);
-            throw new EtcdHostException(EtcdError.KubeletNotRunning, target.HostName, wait.TotalSeconds, errorText) { Subject = target.Member };
+            throw new EtcdHostException(EtcdError.KubeletNotRunning, target.HostName, wait.TotalSeconds, errorText)
+            {
+                Subject = target.Member,
+            };
         }
 
         return StatScript.ReadUnitLine(answer.ThrowIfFailed().Answer);

@@ -50,7 +50,8 @@ internal static class UnitRestart
     {
         return StatScript.UnitFunction + Listening + string.Create(
             CultureInfo.InvariantCulture,
-            $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} {Assignment("since")} {Assignment("wait_for")}\n") + Wait;
+            $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} {Assignment("since")} {Assignment("wait_for")}\n")
+            + Wait;
 
         string Assignment(string name) => $"{name}={PosixShell.Quote(restarted.Value(name) ?? throw restarted.Unreadable())}";
     }

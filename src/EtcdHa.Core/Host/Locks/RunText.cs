@@ -19,7 +19,8 @@ internal static class RunText
             HostLockScript.Locked when holder is not null => Locked(holder),
             HostLockScript.Lost => new EtcdLockException(EtcdError.HostLockLost, host, lost) { Subject = host, Holder = holder },
             HostLockScript.ChangedMeanwhile => new EtcdLockException(EtcdError.HostChangedConcurrently, host) { Subject = host },
-            HostLockScript.Locked or HostLockScript.StepRunning => new EtcdLockException(EtcdError.HostStepStillRunning, host) { Subject = host },
+            HostLockScript.Locked or HostLockScript.StepRunning
+                => new EtcdLockException(EtcdError.HostStepStillRunning, host) { Subject = host },
             HostLockScript.NoFlock
                 => new EtcdHostException(EtcdError.RemoteToolNotFound, host, "flock (package util-linux)") { Subject = host },
             _ => null,
@@ -48,7 +49,8 @@ internal static class RunText
     }
 
     /// <summary>Describes a run by its owner, process, command and start time.</summary>
-    public static string Describe(EtcdRunJournal run) => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
+    public static string Describe(EtcdRunJournal run)
+        => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
 
     private static string Time(DateTimeOffset? time)
         => time?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture) ?? "an unknown time";

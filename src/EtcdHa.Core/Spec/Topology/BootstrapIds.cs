@@ -27,13 +27,13 @@ internal static class BootstrapIds
             return [.. answers.Select(_ => "")];
         }
 
-        string founded = EtcdIds.Hex(EtcdIds.ClusterId(topology));
-        string? own = running.Contains(founded) ? founded : running.FirstOrDefault(id => IsBootstrappedBySubset(topology, id));
+        string bootstrapId = EtcdIds.Hex(EtcdIds.ClusterId(topology));
+        string? own = running.Contains(bootstrapId) ? bootstrapId : running.FirstOrDefault(id => IsBootstrappedBySubset(topology, id));
         return [.. answers.Select(a =>
             a.ClusterId is null || a.ClusterId == own ? ""
             : own is not null ? LeftoverDataMessage(topology, a, own)
-            : running.Length == 1 ? UnexpectedClusterMessage(topology, a, founded, answers)
-            : SplitClusterMessage(a, founded, answers))];
+            : running.Length == 1 ? UnexpectedClusterMessage(topology, a, bootstrapId, answers)
+            : SplitClusterMessage(a, bootstrapId, answers))];
     }
 
     /// <summary>
@@ -60,7 +60,8 @@ internal static class BootstrapIds
             .Zip(rows, (warning, row) => row with { Warning = warning });
 
     // All members report the same unexpected cluster ID. Either the topology has changed, or every host has data from an older cluster.
-    private static string UnexpectedClusterMessage(EtcdTopology topology, RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
+    private static string UnexpectedClusterMessage(
+        EtcdTopology topology, RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
         // With a unique token, a matching member ID shows that this topology bootstrapped the cluster, and members were removed later.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
@@ -68,7 +69,7 @@ internal static class BootstrapIds
             return "";
         }
 
-        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology expects cluster {founded}. The cluster was "
+        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology expects cluster {bootstrapId}. The cluster was "
             + "bootstrapped with different members, peer URLs or initial-cluster-token. This is normal if members were removed or moved "
             + $"later. Otherwise, {topology.DataDirectory} contains the data of an older cluster.";
     }
@@ -79,13 +80,13 @@ internal static class BootstrapIds
         + "stop the member, move the directory aside and start the member again.";
 
     // The members report several cluster IDs, and none matches the topology, so the correct cluster cannot be identified.
-    private static string SplitClusterMessage(RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
+    private static string SplitClusterMessage(RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
         IEnumerable<RunningIds> others = answers.Where(a => a.ClusterId is not null && a.ClusterId != answer.ClusterId);
         string where = string.Join(", ", others.Select(a => $"{a.Member.Name} runs in {a.ClusterId}"));
-        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but {where}, and the topology expects cluster {founded}. etcd "
-            + "logs \"cluster ID mismatch\". At least one data directory is left over from another cluster. Find out which cluster has "
-            + "the data that you need before you move any data directory.";
+        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but {where}, and the topology expects cluster {bootstrapId}. "
+            + "etcd logs \"cluster ID mismatch\". At least one data directory is left over from another cluster. Find out which cluster "
+            + "has the data that you need before you move any data directory.";
     }
 
     private static bool IsBootstrappedBySubset(EtcdTopology topology, string clusterId)

@@ -172,8 +172,8 @@ internal sealed class YamlMapReader
         }
     }
 
-    private EtcdTopologyException Invalid(string name, string value, string desired)
-        => Error(Find(name)!, EtcdError.TopologyFileValueInvalid, FieldName(name), value, desired);
+    private EtcdTopologyException Invalid(string name, string value, string expected)
+        => Error(Find(name)!, EtcdError.TopologyFileValueInvalid, FieldName(name), value, expected);
 
     // Editors and terminals make file(line,column) clickable.
     private static EtcdTopologyException ErrorAt(
@@ -194,7 +194,7 @@ internal sealed class YamlMapReader
 
     private bool IsText(string plain) => _goYaml ? YamlScalarAnalysis.ResolvesToString(plain) : !YamlText.NotText().IsMatch(plain);
 
-    private EtcdTopologyException WrongType(YamlTree node, string what, string desired)
+    private EtcdTopologyException WrongType(YamlTree node, string what, string expected)
     {
         string found = node switch
         {
@@ -205,6 +205,6 @@ internal sealed class YamlMapReader
             YamlScalar quoted => $"the string '{quoted.Value}'",
             _ => "something else",
         };
-        return Error(node, EtcdError.TopologyFileTypeMismatch, what, desired, found);
+        return Error(node, EtcdError.TopologyFileTypeMismatch, what, expected, found);
     }
 }

@@ -182,7 +182,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
 
         string errorText = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
         string? missing = result.ExitStatus == RemoteShellProtocol.UnsupportedShell ? "sh with a built-in printf"
-            : errorText.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal) ? "a /proc in which root may open a user's files"
+            : errorText.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal)
+                ? "a /proc in which root may open a user's files"
             : errorText.Contains("base64: ", StringComparison.Ordinal) ? "base64"
             : null;
         return missing is not null ? new EtcdHostException(EtcdError.RemoteToolNotFound, host, missing) { Subject = host }

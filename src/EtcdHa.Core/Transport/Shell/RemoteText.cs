@@ -19,7 +19,8 @@ internal static class RemoteText
     /// </summary>
     public static string Sanitize(string text)
         => text.Any(IsTerminalControl)
-            ? new string([.. text.Select((c, i) => IsTerminalControl(c) && !(c == '\r' && text.AsSpan(i + 1).StartsWith("\n")) ? '\uFFFD' : c)])
+            ? new string(
+                [.. text.Select((c, i) => IsTerminalControl(c) && !(c == '\r' && text.AsSpan(i + 1).StartsWith("\n")) ? '\uFFFD' : c)])
             : text;
 
     /// <summary>Returns the last non-empty lines, joined by <c>"; "</c>.</summary>

@@ -15,8 +15,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cmdlet checks every database page and the SHA-256 checksum at the end of the file. etcdctl snapshot status does not check that
 /// checksum.</para>
-/// <para>Integrity is Verified if the file is exactly what etcd wrote. NoChecksum means that the database is intact but has no checksum, for
-/// example because it was copied from a data directory. Invalid means that the file is damaged; Findings shows where.</para>
+/// <para>Integrity is Verified if the file is exactly what etcd wrote. NoChecksum means that the database is intact but has no checksum,
+/// for example because it was copied from a data directory. Invalid means that the file is damaged; Findings shows where.</para>
 /// <para>With -Topology, the cmdlet compares the snapshot with the running members' hash of the same revision. HashCheck is then Match,
 /// Mismatch or Compacted. Compacted means that the members have compacted that revision; it does not indicate a problem with
 /// the file.</para>
@@ -122,7 +122,8 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                 throw new EtcdTopologyException(EtcdError.BootRequiresTopology);
             }
 
-            if (Topology is not null && Member is not null && !Topology.Members.Any(m => m.Name.Equals(Member, StringComparison.OrdinalIgnoreCase)))
+            if (Topology is not null && Member is not null
+                && !Topology.Members.Any(m => m.Name.Equals(Member, StringComparison.OrdinalIgnoreCase)))
             {
                 throw new EtcdTopologyException(EtcdError.MemberNotFound, Member, string.Join(", ", Topology.Members));
             }

@@ -98,7 +98,11 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
                     if (kubeadm is not null && Interlocked.Exchange(ref kubeadmInspected, 1) == 0)
                     {
                         string source = file?.Source ?? KubeadmConfigMap.Name;
-                        rows = [.. rows, .. await ControlPlaneInspector.InspectKubeadmConfigAsync(session, cluster.Key, kubeadm, source, token)];
+                        rows =
+                        [
+                            .. rows,
+                            .. await ControlPlaneInspector.InspectKubeadmConfigAsync(session, cluster.Key, kubeadm, source, token),
+                        ];
                     }
 
                     rows = [.. rows.Where(r => r.EndpointMember is null || cluster.Contains(r.EndpointMember))];

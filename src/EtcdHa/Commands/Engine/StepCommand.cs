@@ -31,7 +31,8 @@ public abstract class StepCommand : ClusterCommand
             try
             {
                 ResolvedSshTarget target = cluster.Hosts.TargetOf(member);
-                target.Notices.Append(ConnectionMessage(target)).ToList().ForEach(text => cluster.Pipeline.WriteVerbose($"{member}: {text}"));
+                target.Notices.Append(ConnectionMessage(target)).ToList()
+                    .ForEach(text => cluster.Pipeline.WriteVerbose($"{member}: {text}"));
             }
             catch (EtcdHaException)
             {

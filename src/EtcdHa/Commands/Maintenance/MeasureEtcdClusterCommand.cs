@@ -9,8 +9,8 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cmdlet reads the metrics over SSH, because etcd exposes them only on the host (http://127.0.0.1:2381/metrics). It changes
 /// nothing.</para>
-/// <para>The disk limits come from the etcd FAQ and apply to the 99th percentile: 10 ms to sync a log entry (WalFsync) and 25 ms to commit a
-/// database batch (BackendCommit). Slower disks cause leader changes. A faster, dedicated disk helps.</para>
+/// <para>The disk limits come from the etcd FAQ and apply to the 99th percentile: 10 ms to sync a log entry (WalFsync) and 25 ms to commit
+/// a database batch (BackendCommit). Slower disks cause leader changes. A faster, dedicated disk helps.</para>
 /// <para>The other limits come from etcd's alert rules (contrib/mixin): a round trip of 150 ms to another member (PeerRoundTrip), 4 leader
 /// changes and 5 failed writes in 15 minutes, and 95% of the quota (DatabaseSize; see Optimize-EtcdDatabase). Pending writes and slow
 /// requests have no limit, but they should not increase.</para>

@@ -37,8 +37,8 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Find certificates that expire in the next 90 days</summary>
-/// <code>$file = Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru; (Get-Content $file
-/// -Raw | ConvertFrom-Json).certificates | Where-Object notAfter -LT (Get-Date).AddDays(90)</code>
+/// <code>$file = Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru;
+/// (Get-Content $file -Raw | ConvertFrom-Json).certificates | Where-Object notAfter -LT (Get-Date).AddDays(90)</code>
 /// <para>Reads the JSON report and filters its certificates.</para>
 /// </example>
 [Cmdlet(VerbsData.Export, "EtcdReport", SupportsShouldProcess = true,
@@ -168,7 +168,9 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         ClusterReport report = await reporter.MakeAsync(
             request,
             run,
-            credentials is null ? null : token => probe.CheckAllAsync(cluster.Topology, new EtcdAccess(credentials, ResponseTimeout), token),
+            credentials is null
+                ? null
+                : token => probe.CheckAllAsync(cluster.Topology, new EtcdAccess(credentials, ResponseTimeout), token),
             problem,
             Origin,
             cancellationToken);

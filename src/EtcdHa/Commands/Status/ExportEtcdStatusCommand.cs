@@ -13,8 +13,8 @@ namespace EtcdHa.Commands;
 /// Ok. 1 (warning) means that a cluster is Degraded or AtRisk. 2 (critical) means that a cluster has lost its quorum or has an alarm. 3
 /// (unknown) means that a cluster is Unknown and none is critical, or that there was no input.</para>
 /// <para>JSON: schemaVersion stays 1 as long as keys are only added. clusters has one object for each cluster, the most severe first. Its
-/// keys are cluster (the name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance, leader,
-/// versions, advisories, dbSize, dbSizeQuota (bytes), lag (entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms,
+/// keys are cluster (the name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance,
+/// leader, versions, advisories, dbSize, dbSizeQuota (bytes), lag (entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms,
 /// pendingMembers, and time (of the query). Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</para>
 /// <para>Prometheus: the gauges are named etcdha_cluster_… and have the labels cluster and endpoint. Unknown values have no sample.
 /// etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use

@@ -221,7 +221,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             pipeline.WriteWarning(row.Warning);
         }
 
-        foreach (EtcdEndpointHealth row in rows.Where(r => r.CertificateNotAfter < DateTimeOffset.UtcNow + CertificateReview.ExpiryWarningPeriod))
+        foreach (EtcdEndpointHealth row in rows.Where(
+            r => r.CertificateNotAfter < DateTimeOffset.UtcNow + CertificateReview.ExpiryWarningPeriod))
         {
             pipeline.WriteWarning(
                 $"{row.Member}: its server certificate expires {Display.Moment(row.CertificateNotAfter!.Value)}. "

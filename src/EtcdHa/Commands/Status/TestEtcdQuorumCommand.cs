@@ -48,7 +48,8 @@ public sealed class TestEtcdQuorumCommand : ClusterCommand
         Disruption[] disruptions = Step == EtcdQuorumStep.Add ? [new(Step, [])]
             : Member is null ? [.. cluster.Members.Select(m => new Disruption(Step, m))]
             : [new(Step, cluster.Members)];
-        disruptions = await Task.WhenAll(disruptions.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
+        disruptions = await Task.WhenAll(
+            disruptions.Select(d => DataComparison.WithDivergentMembersAsync(d, cluster.Etcd, view, cancellationToken)));
         EtcdQuorumDecision[] decisions = [.. disruptions.Select(d => NextStartRule.Apply(QuorumRule.Decide(d, view, TimeSpan.Zero), view))];
         _isAllowed &= decisions.All(d => d.IsAllowed);
         cluster.Pipeline.WriteObjects(Quiet ? [] : decisions);

@@ -72,7 +72,8 @@ public abstract class SshCommand : MemberCommand
     /// Returns a connector that opens connections or reuses those of an earlier cmdlet in the pipeline. Use one connector per command, so
     /// that the user is prompted for each passphrase only once.
     /// </summary>
-    private protected ISshConnector Connector(IPipeline pipeline) => _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
+    private protected ISshConnector Connector(IPipeline pipeline)
+        => _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
 
     /// <summary>Returns the verbose message that says whether a connection is opened or reused.</summary>
     private protected string ConnectionMessage(ResolvedSshTarget target) =>

@@ -26,7 +26,8 @@ internal static class ControlPlaneSection
         certificate.State switch
         {
             nameof(EtcdCertificateState.Ok) => State(Tone.Good, "valid"),
-            nameof(EtcdCertificateState.Expiring) or nameof(EtcdCertificateState.InsecurePermissions) => State(Tone.Doubtful, certificate.State),
+            nameof(EtcdCertificateState.Expiring) or nameof(EtcdCertificateState.InsecurePermissions)
+                => State(Tone.Doubtful, certificate.State),
             _ => State(Tone.Bad, certificate.State),
         });
 }

@@ -122,7 +122,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         {
             if (block.Undecided is not null)
             {
-                throw new EtcdSshConfigException(EtcdError.SshConfigMatchUnsupported, block.Location, block.Undecided, keyword.Name, value.Location)
+                throw new EtcdSshConfigException(
+                    EtcdError.SshConfigMatchUnsupported, block.Location, block.Undecided, keyword.Name, value.Location)
                 {
                     Subject = block.Location,
                 };

@@ -31,12 +31,14 @@ internal sealed class RetryingSshConnector(
             {
                 return await connector.ConnectAsync(target, cancellationToken);
             }
-            catch (EtcdSshException e) when (e.Id == EtcdError.SshConnectionClosed && subject.Equals(e.Subject) && attempt < MaximumAttempts)
+            catch (EtcdSshException e)
+                when (e.Id == EtcdError.SshConnectionClosed && subject.Equals(e.Subject) && attempt < MaximumAttempts)
             {
                 // The filter excludes errors from a jump host, because the connection to the jump host has already been retried.
                 await (wait ?? Task.Delay)(Pause(attempt), cancellationToken);
             }
-            catch (EtcdSshException e) when (e.Id == EtcdError.SshRateLimited && subject.Equals(e.Subject) && shutOut < RateLimitDelays.Length)
+            catch (EtcdSshException e)
+                when (e.Id == EtcdError.SshRateLimited && subject.Equals(e.Subject) && shutOut < RateLimitDelays.Length)
             {
                 TimeSpan pause = WithJitter(RateLimitDelays[shutOut++]);
                 log?.Warning($"{e.Message} Trying again in {pause.TotalSeconds:0} seconds.");

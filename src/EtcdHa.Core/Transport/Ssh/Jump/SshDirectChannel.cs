@@ -291,7 +291,7 @@ internal sealed class SshDirectChannel : Stream
         Send(new ChannelWindowAdjustMessage(_peer, (uint)bytes));
     }
 
-    private int TakeWindow(int desired)
+    private int TakeWindow(int requested)
     {
         lock (_lock)
         {
@@ -300,7 +300,7 @@ internal sealed class SshDirectChannel : Stream
                 Monitor.Wait(_lock);
             }
 
-            int size = _isOver ? 0 : (int)Math.Min(Math.Min(desired, _peerPacket), _peerWindow);
+            int size = _isOver ? 0 : (int)Math.Min(Math.Min(requested, _peerPacket), _peerWindow);
             _peerWindow -= size;
             return size;
         }

@@ -27,7 +27,8 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
         }, cancellationToken);
 
     /// <summary>Prompts for a passphrase and decrypts an identity file. Later callers get the first caller's result.</summary>
-    /// <returns>The file, either ready to sign or with the problem <c>SshPassphraseIncorrect</c> or <c>SshIdentityFileEncrypted</c>.</returns>
+    /// <returns>The file, either ready to sign or with the problem <c>SshPassphraseIncorrect</c> or
+    /// <c>SshIdentityFileEncrypted</c>.</returns>
     public Task<SshIdentityFile> UnlockAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
         UseAsync(path, passphrase, file => file is { CanSign: false, Problem: null }
             ? PromptAsync(file, cancellationToken)

@@ -88,17 +88,17 @@ internal sealed class SshChannelGuard : IDisposable
         Command.Dispose();
     }
 
-    private int TakeWindow(int desired)
+    private int TakeWindow(int requested)
     {
         const int Packet = 32 << 10;
         lock (_windowLock)
         {
-            while (desired > 0 && _window == 0 && !_isClosed)
+            while (requested > 0 && _window == 0 && !_isClosed)
             {
                 Monitor.Wait(_windowLock);
             }
 
-            int size = _isClosed ? 0 : (int)Math.Min(Math.Min(desired, Packet), _window);
+            int size = _isClosed ? 0 : (int)Math.Min(Math.Min(requested, Packet), _window);
             _window -= size;
             return size;
         }

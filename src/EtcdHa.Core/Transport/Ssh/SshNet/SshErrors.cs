@@ -91,7 +91,8 @@ internal static class SshErrors
     }
 
     private static EtcdSshException NoCommonAlgorithm(Exception cause, ResolvedSshTarget target, ConnectionInfo connection) =>
-        new(cause, EtcdError.SshNoCommonAlgorithm, EndPoint(target), Sanitize(cause.Message), SshAlgorithms.Offered(connection, cause.Message))
+        new(cause, EtcdError.SshNoCommonAlgorithm, EndPoint(target), Sanitize(cause.Message),
+            SshAlgorithms.Offered(connection, cause.Message))
         { Subject = target.ToString() };
 
     public static EtcdSshException ConnectTimeout(Exception cause, ResolvedSshTarget target) =>
@@ -106,14 +107,19 @@ internal static class SshErrors
         string offered = Sanitize(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));
         if (login is { IsEmpty: true })
         {
-            return login.Skipped.Count > 0 ? login.Skipped[0] : new(cause, EtcdError.SshIdentityNotFound, subject, offered) { Subject = subject };
+            return login.Skipped.Count > 0
+                ? login.Skipped[0]
+                : new(cause, EtcdError.SshIdentityNotFound, subject, offered) { Subject = subject };
         }
 
         return new(cause, EtcdError.SshAuthenticationFailed, subject, List(login?.Tried), offered, Skipped(login)) { Subject = subject };
     }
 
     private static EtcdSshAuthenticationException TooMany(Exception cause, string subject, SshLogin login) =>
-        new(cause, EtcdError.SshTooManyAuthenticationFailures, subject, List(login.Tried), List(login.Untried), Skipped(login)) { Subject = subject };
+        new(cause, EtcdError.SshTooManyAuthenticationFailures, subject, List(login.Tried), List(login.Untried), Skipped(login))
+        {
+            Subject = subject,
+        };
 
     private static string List(IReadOnlyList<string>? descriptions) =>
         descriptions is { Count: > 0 } ? string.Join("; ", descriptions) : "nothing";

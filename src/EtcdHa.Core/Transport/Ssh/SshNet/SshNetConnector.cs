@@ -34,11 +34,12 @@ internal sealed class SshNetConnector : ISshConnector
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <remarks>
-    /// Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm, SshConnectFailed.
+    /// Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm,
+    /// SshConnectFailed.
     /// Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
     /// SshKnownHostsUnreadable, SshKnownHostsUnwritable.
-    /// Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired, SshPromptUnsupported.
-    /// If no credential is usable: SshIdentityFile…, SshPassphraseIncorrect, SshCertificate…, SshAgentUnavailable.
+    /// Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired,
+    /// SshPromptUnsupported. If no credential is usable: SshIdentityFile…, SshPassphraseIncorrect, SshCertificate…, SshAgentUnavailable.
     /// A jump host can cause the same errors, which then name the jump host, and also SshJumpForwardingRefused, SshUnreachableFromJumpHost
     /// and SshJumpChannelRefused.
     /// After a timeout or cancellation, the call returns immediately. The abandoned attempt rejects every host key and ends at its own
