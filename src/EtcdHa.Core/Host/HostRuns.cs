@@ -13,7 +13,8 @@ internal static class HostRuns
     /// </summary>
     public static async Task<IReadOnlyList<EtcdRunJournal>> ReadAsync(HostSession session, CancellationToken cancellationToken)
     {
-        RemoteOutput answer = await session.RunAsync("read the journal", HostLockScript.ReadJournal, Timeout, cancellationToken, repeatable: true);
+        RemoteOutput answer = await session.RunAsync(
+            "read the journal", HostLockScript.ReadJournal, Timeout, cancellationToken, repeatable: true);
         return RunJournalReader.ReadAll(answer.ThrowIfFailed().Answer);
     }
 

@@ -41,7 +41,8 @@ internal sealed record ClusterView
     /// <summary>Checks whether the quorum has been lost for longer than an election or a brief overload would explain.</summary>
     /// <param name="steady">How long the quorum must have been lost. If enough voters may still be running to form a quorum, six times this
     /// period is required.</param>
-    public bool IsQuorumLost(TimeSpan steady) => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? steady : 6 * steady);
+    public bool IsQuorumLost(TimeSpan stabilityPeriod)
+        => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
 
     /// <summary>Whether so many voters are known to be down that a quorum is impossible.</summary>
     public bool TooFewRun => Quorum.Members.Count(m => !m.IsLearner && !IsDown(m.Member)) < Quorum.Quorum;
@@ -76,7 +77,7 @@ internal sealed record ClusterView
         {
             Members =
             [
-                .. Quorum.Members.Select(m => members.Any(fixedByInstall => fixedByInstall.Name == m.Member?.Name)
+                .. Quorum.Members.Select(m => members.Any(repaired => repaired.Name == m.Member?.Name)
                     ? m with { ServingState = EtcdServingState.Serving } : m),
             ],
         },

@@ -279,10 +279,10 @@ internal sealed class QuorumGuard(
     /// changed.</exception>
     /// <exception cref="EtcdHostException"><c>HostCaInUse</c>, and the errors of <see cref="RestartRule"/> and
     /// <see cref="NextStartRule"/>; nothing was changed.</exception>
-    public async Task<DisruptionPermit> BeginDisruptionAsync(DisruptionPermit requested, CancellationToken cancellationToken)
+    public async Task<DisruptionPermit> BeginDisruptionAsync(DisruptionPermit pending, CancellationToken cancellationToken)
     {
-        EtcdMember member = requested.Member;
-        if (requested.KeepsManifest && NextStartRule.Refusal(hosts.NameOf(member), topology, member, requested.Before) is { } danger)
+        EtcdMember member = pending.Member;
+        if (pending.KeepsManifest && NextStartRule.Refusal(hosts.NameOf(member), topology, member, pending.Before) is { } danger)
         {
             throw danger;
         }
@@ -292,31 +292,31 @@ internal sealed class QuorumGuard(
             throw new DisruptionDeferredException();
         }
 
-        if (requested.Change.Step.Effect == StepEffect.RestartsEtcd && _lost is null && !settings.MayLoseQuorum)
+        if (pending.Change.Step.Effect == StepEffect.RestartsEtcd && _lost is null && !settings.MayLoseQuorum)
         {
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             await PeerCertificate.RequireValidAsync(session, topology, member, clock.GetUtcNow(), cancellationToken);
         }
 
-        bool needsKubelet = requested.Change.Step.Effect != StepEffect.RestartsKubelet;
+        bool needsKubelet = pending.Change.Step.Effect != StepEffect.RestartsKubelet;
         var restart = new Disruption(EtcdQuorumStep.Restart, member) { NeedsKubelet = needsKubelet };
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
         // Refuse to replace the CA file unless the member passes a health check, which uses the new CA. Such a member already runs with the
         // new CA, and only its file is wrong.
-        if (requested.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
+        if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
-            throw new EtcdHostException(EtcdError.HostCaInUse, hosts.NameOf(member), requested.Change.Path) { Subject = member };
+            throw new EtcdHostException(EtcdError.HostCaInUse, hosts.NameOf(member), pending.Change.Path) { Subject = member };
         }
 
-        string? manifest = requested.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
+        string? manifest = pending.Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
             ? Encoding.UTF8.GetString(file.Content.Span) : null;
         EtcdHostException? refusal = manifest is null ? null
-            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, requested.Before, view)
-                ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, requested.Before);
-        return refusal is null ? requested with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
+            : RestartRule.Refusal(hosts.NameOf(member), member, manifest, pending.Before, view)
+                ?? NextStartRule.WithNewManifest(hosts.NameOf(member), topology, member, pending.Before);
+        return refusal is null ? pending with { View = view, Reason = reason, AllowedAt = clock.GetTimestamp() } : throw refusal;
     }
 
     /// <summary>
@@ -362,12 +362,12 @@ internal sealed class QuorumGuard(
                 await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Restart, member), cancellationToken);
             }
 
-            string? unknown = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
+            string? checkFailure = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
                 : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
-            if (unknown is not null)
+            if (checkFailure is not null)
             {
-                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {unknown}. If etcd v2 clients "
-                    + "ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
+                log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {checkFailure}. "
+                    + "If etcd v2 clients ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
             }
         }
         catch (EtcdHostException e) when (e.Id == EtcdError.EtcdV2StoreInUse)
@@ -434,22 +434,24 @@ internal sealed class QuorumGuard(
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     public async Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
-        TimeSpan steady = permit.CanBecomeHealthy ? TimeSpan.Zero : settings.StabilityPeriod;
+        TimeSpan stabilityPeriod = permit.CanBecomeHealthy ? TimeSpan.Zero : settings.StabilityPeriod;
         (EtcdProcess? Process, long Since) seen = (null, 0);
-        Poll poll = StartPoll(settings.HealthTimeout + steady);
+        Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);
         while (true)
         {
             EtcdProcess? now = (await ObserveHostAsync(permit.Member, cancellationToken)).Own is [{ } own, ..] ? own : null;
             seen = now is not null && seen.Process?.IsSame(now) == true ? seen : (now, clock.GetTimestamp());
-            if (now is not null && clock.GetElapsedTime(seen.Since) >= steady)
+            if (now is not null && clock.GetElapsedTime(seen.Since) >= stabilityPeriod)
             {
                 return now;
             }
 
             if (poll.IsExpired)
             {
-                string said = await _reasons.LogAsync(topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
-                throw RestartTimedOut(permit.Member, settings.HealthTimeout, said.Length > 0 ? said : "the etcd process does not stay running");
+                string logErrors = await _reasons.LogAsync(
+                    topology, permit.Member, cancellationToken, clock.GetElapsedTime(permit.AllowedAt));
+                throw RestartTimedOut(
+                    permit.Member, settings.HealthTimeout, logErrors.Length > 0 ? logErrors : "the etcd process does not stay running");
             }
 
             await BackOff.PollAsync(permit.Member, cancellationToken);
@@ -601,9 +603,9 @@ internal sealed class QuorumGuard(
         {
             if (poll.IsExpired)
             {
-                string said = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
+                string logErrors = await _reasons.LogAsync(topology, member, cancellationToken, clock.GetElapsedTime(changedAt));
                 string why = now.Own.Count > 0 ? "the kubelet did not restart etcd"
-                    : said.Length > 0 ? said : "the kubelet did not start etcd";
+                    : logErrors.Length > 0 ? logErrors : "the kubelet did not start etcd";
                 throw RestartTimedOut(member, settings.RestartTimeout, why);
             }
 
@@ -623,10 +625,10 @@ internal sealed class QuorumGuard(
     private async Task<ClusterView> WaitUntilHealthyAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
-        TimeSpan steady = isOldManifest ? TimeSpan.Zero : settings.StabilityPeriod;
+        TimeSpan stabilityPeriod = isOldManifest ? TimeSpan.Zero : settings.StabilityPeriod;
         HashSet<string> served =
             [.. before.Quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving).Select(m => m.Name)];
-        Poll poll = StartPoll(settings.HealthTimeout + steady);
+        Poll poll = StartPoll(settings.HealthTimeout + stabilityPeriod);
         while (true)
         {
             ClusterView now = await _observer.ObserveAsync([], cancellationToken);
@@ -643,7 +645,7 @@ internal sealed class QuorumGuard(
                 throw RestartTimedOut(member, poll.Elapsed, why);
             }
 
-            if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.StableFor >= steady)
+            if (missing.Length == 0 && now.Quorum.HasQuorum == true && now.StableFor >= stabilityPeriod)
             {
                 return now;
             }
@@ -668,7 +670,8 @@ internal sealed class QuorumGuard(
     // A member that has left the member list is not reported as unhealthy, so the health check alone would miss the loss.
     private static void RequireSameMembers(EtcdQuorum before, EtcdQuorum now, EtcdMember member)
     {
-        if (before.IsMemberListKnown && now.IsMemberListKnown && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
+        if (before.IsMemberListKnown && now.IsMemberListKnown
+            && !before.Members.Select(m => m.Id).ToHashSet().SetEquals(now.Members.Select(m => m.Id)))
         {
             throw new EtcdClusterException(EtcdError.MemberListChanged, member.Name, List(before), List(now)) { Subject = now };
         }
@@ -699,7 +702,8 @@ internal sealed class QuorumGuard(
                 return true;
             }
 
-            if (now.Find(member) is { } own && ClusterView.IsHealthy(own) && now.Quorum.Members.Any(m => m != own && !ClusterView.IsHealthy(m)))
+            if (now.Find(member) is { } own && ClusterView.IsHealthy(own)
+                && now.Quorum.Members.Any(m => m != own && !ClusterView.IsHealthy(m)))
             {
                 return false;
             }

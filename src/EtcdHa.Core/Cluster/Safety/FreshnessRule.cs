@@ -37,7 +37,7 @@ internal static class FreshnessRule
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop) ? Stale(facts, string.Join("; ", newer)) : null;
     }
 
-    /// <summary>Refuses a command that would bring back an old CA, old certificates, old members or an old version of etcd.</summary>
+    /// <summary>Refuses a command that would reinstate an old CA, old certificates, old members or an old version of etcd.</summary>
     public static EtcdHaException? OfContent(ClusterFacts facts, ChangeRequest request)
     {
         string[] newer =
@@ -112,7 +112,8 @@ internal static class FreshnessRule
             yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -ReplaceCa copies it there again)";
         }
 
-        EtcdBackupScheduleSettings[] timers = [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
+        EtcdBackupScheduleSettings[] timers =
+            [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
         if (operation is not (CopyFiles or RotateCa) && topology.BackupSchedule is { } schedule && schedule == applied.BackupSchedule
             && timers.Length > 0 && !timers.Contains(schedule))
         {

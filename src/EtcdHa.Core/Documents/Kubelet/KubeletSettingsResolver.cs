@@ -112,7 +112,7 @@ internal static class KubeletSettingsResolver
                 "no container runtime was found. Using the kubeadm guide's settings. The kubelet cannot start etcd without a runtime.");
         }
 
-        return found is [var unfit, ..] ? unfit : null;
+        return found is [var unusable, ..] ? unusable : null;
     }
 
     private static EtcdKubeletGeneration GenerationOf(string host, KubeletOptions options, string version, KubeletRelease? release)
@@ -151,7 +151,8 @@ internal static class KubeletSettingsResolver
     }
 
     // The kubelet cannot start pods if its cgroup driver differs from the runtime's.
-    private static string ValidateCgroupDriver(string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
+    private static string ValidateCgroupDriver(
+        string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
     {
         if (runtime?.CgroupDriver is { } actual && actual != given)
         {

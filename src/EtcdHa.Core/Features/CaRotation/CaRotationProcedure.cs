@@ -5,7 +5,7 @@ using static EtcdHa.EtcdCaRotationPhase;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Replaces the CA of a running cluster without an outage, in three passes: trust both CAs, reissue the certificates, remove the old CA. A
+/// Replaces the CA of a running cluster without an outage, in three phases: trust both CAs, reissue the certificates, remove the old CA. A
 /// rollback runs the same phases with the two CAs swapped. <see cref="CaRotator"/> implements the actions.
 /// </summary>
 internal sealed class CaRotationProcedure(ClusterContext context, RotationRequest request) : Procedure<RotationState>(context)
@@ -20,7 +20,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     protected override ValueTask CloseAsync() => Rotator.DisposeAsync();
 
-    /// <summary>Returns the phases for the observed state. Has no side effects.</summary>
+    /// <summary>Returns the phases for the observed state.</summary>
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public IReadOnlyList<Phase> PhasesOf(RotationState state) => state switch
     {
@@ -29,7 +29,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         _ =>
         [
             .. Start(state),
-            .. RotationOrder.Of(state.Begun, request.Pass, request.IsRollback).SelectMany(pass => pass switch
+            .. RotationOrder.Of(state.Begun, request.Phase, request.IsRollback).SelectMany(phase => phase switch
             {
                 TrustBoth => TrustBothCas(state),
                 Reissue => ReissueCertificates(state),
@@ -98,7 +98,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
         // Copy the CAs again, because a control plane host that was added to the topology after the TrustBoth pass still has only one CA.
         CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state)
-            .When(request.Pass == Reissue && state.IsBeforeSigning),
+            .When(request.Phase == Reissue && state.IsBeforeSigning),
 
         // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. A rollback needs this restart
         // only if the old CA was already removed; otherwise, the API servers still trust the old CA.
@@ -129,7 +129,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
             Verify = token => Rotator.RequireReadyToRemoveCaAsync(state, token),
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state)
-            .When(request.Pass == RemoveOldCa || state.Begun == RemoveOldCa),
+            .When(request.Phase == RemoveOldCa || state.Begun == RemoveOldCa),
         new("remove-outgoing-ca", $"Restart one member at a time with only {Target}, and verify that it rejects {Outgoing}")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it rejects {Outgoing} already"),

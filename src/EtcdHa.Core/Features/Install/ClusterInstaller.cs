@@ -42,7 +42,8 @@ internal sealed class ClusterInstaller
         // Take each step's details from the freshly computed plan, but keep the step numbers of the plan that the user confirmed.
         _recorder = new(_run, context.Events, context.Clock)
         {
-            Steps = [.. approved.Steps.Select(s => PlanDrift.FindMatchingStep(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
+            Steps = [.. approved.Steps.Select(
+                s => PlanDrift.FindMatchingStep(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
         };
         _recorder.Steps.Where(s => PlanDrift.FindMatchingStep(s, Plan.Steps) is null).ToList().ForEach(_recorder.AlreadyDone);
         Members = new(context, request, planned, _recorder, _failures);
@@ -84,7 +85,7 @@ internal sealed class ClusterInstaller
     private TimeSpan HealthTimeout
         => _options.CatchUpTimeout > _context.Settings.HealthTimeout ? _options.CatchUpTimeout.Value : _context.Settings.HealthTimeout;
 
-    private EtcdMember[] Installed => [.. Request.Members.Where(member => !_failures.Has(member))];
+    private EtcdMember[] Installed => [.. Request.Members.Where(member => !_failures.Contains(member))];
 
     public async Task WriteStagingFolderAsync(CancellationToken cancellationToken)
     {

@@ -127,7 +127,8 @@ internal static class InstallPhase
         // An interrupted installation may have configured a kubelet without starting it. That is not a problem, because the installation
         // that follows starts the kubelet.
         string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsEmpty).Select(facts => facts.Member.Name)];
-        rows = [.. rows.Where(r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
+        rows = [.. rows.Where(
+            r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
 
         // Skip warnings that the installation fixes: the plan already showed them as steps.
         foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall))

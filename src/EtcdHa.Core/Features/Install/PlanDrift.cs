@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
 /// Compares a saved plan with a fresh plan for the same topology and settings. The saved plan is not trusted, because its file may have
-/// been edited, so every value that can be recomputed must match. Has no side effects.
+/// been edited, so every value that can be recomputed must match.
 /// </summary>
 internal static class PlanDrift
 {
@@ -69,7 +69,8 @@ internal static class PlanDrift
             else if (step.After != planned.After && !(IsGeneratedInRun(planned) && step.After with { Sha256 = null } == planned.After))
             {
                 yield return Text(
-                    step, $"was planned as {Describe(planned.After)}, but the topology and staging folder now require {Describe(step.After)}");
+                    step,
+                    $"was planned as {Describe(planned.After)}, but the topology and staging folder now require {Describe(step.After)}");
             }
             else if (step.RestartsEtcd && !planned.RestartsEtcd)
             {
@@ -96,7 +97,8 @@ internal static class PlanDrift
     // Returns whether a step's kind of change or reason differs from the saved plan. Unit restarts and generated certificates are exempt,
     // because their reasons change legitimately when an interrupted plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
-        => step.RestartsUnit is null && !IsGeneratedInRun(planned) && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
+        => step.RestartsUnit is null && !IsGeneratedInRun(planned)
+            && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
     // Compares the descriptions of a restart's effect on quorum without their digits. The member counts may change, as long as the effect

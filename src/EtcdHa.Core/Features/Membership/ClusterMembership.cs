@@ -43,8 +43,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public Task RequireNotForeignAsync(CancellationToken cancellationToken)
         => context.Guard?.CheckNewHostAsync(Member, cancellationToken) ?? Task.CompletedTask;
 
-    /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, and <c>UpgradeSkipsVersion</c> or <c>DowngradeUnsupported</c> if the member's
-    /// etcd cannot join the others.</exception>
+    /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, and <c>UpgradeSkipsVersion</c> or <c>DowngradeUnsupported</c> if the
+    /// member's etcd cannot join the others.</exception>
     public Task RequireSafeJoinAsync(CancellationToken cancellationToken) => Task.WhenAll(
         _quorumGuard.RequireAsync(
             Topology.Members,
@@ -223,7 +223,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsMemberListKnown, cancellationToken)).Quorum;
             if (!now.IsMemberListKnown)
             {
-                throw new EtcdClusterException(EtcdError.MemberListUnavailable, Topology, string.Join("; ", now.Problems)) { Subject = now };
+                throw new EtcdClusterException(EtcdError.MemberListUnavailable, Topology, string.Join("; ", now.Problems))
+                {
+                    Subject = now,
+                };
             }
 
             if (seen.DataIds is { } ids && now.Members.FirstOrDefault(m => m.Id == EtcdIds.Hex(ids.MemberId)) is { } still)
@@ -301,18 +304,22 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     // as reachable.
     private Task RequireReachableAsync(CancellationToken cancellationToken)
     {
-        var desired = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
-        string script = HostQuery.Join([ReachabilityCheck.Script([(desired.Member, desired.Port)])], mayFail: true);
+        var peerEndpoint = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
+        string script = HostQuery.Join([ReachabilityCheck.Script([(peerEndpoint.Member, peerEndpoint.Port)])], mayFail: true);
         return context.ForEachHostAsync(
             Topology.Members.Where(m => m.Name != Member.Name),
             async (other, token) =>
             {
                 HostSession session = await context.Hosts.OpenAsync(other, token);
                 RemoteOutput answer = await session.RunAsync("test a connection", script, TimeSpan.FromSeconds(30), token);
-                CheckResult path = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [desired]).Single();
-                if (path.Severity == EtcdCheckSeverity.Error)
+                CheckResult reachability = ReachabilityCheck.Evaluate(answer.ThrowIfFailed().Answer, other, [peerEndpoint]).Single();
+                if (reachability.Severity == EtcdCheckSeverity.Error)
                 {
-                    throw new EtcdHostException(EtcdError.PreflightFailed, session.HostName, $"{path.Finding}. {path.Remedy}") { Subject = other };
+                    throw new EtcdHostException(
+                        EtcdError.PreflightFailed, session.HostName, $"{reachability.Finding}. {reachability.Remedy}")
+                    {
+                        Subject = other,
+                    };
                 }
             },
             cancellationToken);
@@ -330,7 +337,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     // The number of Raft entries by which a learner may lag when it is promoted. It is stricter than etcd's own rule (90 % of the leader's
     // index), which can leave a learner far behind.
-    private static ulong MaxLag(ulong desired) => Math.Clamp(desired / 100, 10, 1000);
+    private static ulong MaxLag(ulong newest) => Math.Clamp(newest / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -339,15 +346,16 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         {
             ClusterView view = await _quorumGuard.ObserveAsync([], cancellationToken);
             EtcdQuorumMember? found = view.Find(Member);
-            ulong has = found?.Health?.RaftIndex ?? 0;
-            ulong desired = view.Quorum.Members.Max(m => m.Health?.RaftIndex) ?? 0;
-            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && has + MaxLag(desired) >= desired))
+            ulong raftIndex = found?.Health?.RaftIndex ?? 0;
+            ulong newest = view.Quorum.Members.Max(m => m.Health?.RaftIndex) ?? 0;
+            if (found is { IsLearner: false } || (found is { Health.Healthy: true } && raftIndex + MaxLag(newest) >= newest))
             {
                 return found;
             }
 
             string how = found?.Health is { Healthy: true }
-                ? string.Create(CultureInfo.InvariantCulture, $"{has} of {desired} entries, {100 * has / Math.Max(1, desired)} %")
+                ? string.Create(
+                    CultureInfo.InvariantCulture, $"{raftIndex} of {newest} entries, {100 * raftIndex / Math.Max(1, newest)} %")
                 : found?.Reason ?? "the member is not in etcd's member list";
             context.Events.Progress(Member, $"Waiting for the member to catch up: {how}");
             if (!await poll.NextAsync(cancellationToken))

@@ -53,8 +53,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
     }
 
-    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>: the cluster has a quorum, or could regain one.
-    /// <c>SurvivorDataMissing</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>: the cluster has a quorum, or could regain
+    /// one. <c>SurvivorDataMissing</c>.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdQuorum now = (await quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
@@ -268,8 +268,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // Computes the cluster ID in advance, so that a member that later loses its data does not bootstrap a separate cluster.
     private static EtcdTopology Bootstrapped(EtcdTopology topology, string token)
     {
-        EtcdTopology founding = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
-        return founding with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(founding)) };
+        EtcdTopology restored = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
+        return restored with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(restored)) };
     }
 
     // Returns null if there is no interrupted restore of the same source that can be resumed.

@@ -56,7 +56,7 @@ internal static class HostInspector
     {
         Member = row.Member.Name,
         Path = row.Path,
-        Right = row.Passed,
+        Valid = row.Passed,
         Findings = row.Findings,
         Owner = row.Owner,
         Mode = row.Mode,
@@ -73,7 +73,7 @@ internal static class HostInspector
     {
         Member = member.Name,
         Path = path,
-        Right = findings.Count == 0,
+        Valid = findings.Count == 0,
         Findings = findings,
         Owner = found.Kind == PathKind.Absent ? null : found.Owner,
         Mode = found.Kind == PathKind.Absent ? null : StepChange.Octal(found.Mode),

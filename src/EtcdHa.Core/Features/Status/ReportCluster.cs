@@ -14,7 +14,7 @@ internal sealed class ReportCluster(EtcdTopology topology)
 
     // The token is not a secret: it distinguishes clusters and grants no access.
     public string? InitialClusterToken { get; } = topology.InitialClusterToken;
-    public string? FoundingClusterId { get; } = EtcdIds.AreKnown(topology) ? EtcdIds.Hex(EtcdIds.ClusterId(topology)) : null;
+    public string? BootstrapClusterId { get; } = EtcdIds.AreKnown(topology) ? EtcdIds.Hex(EtcdIds.ClusterId(topology)) : null;
     public int Quorum { get; } = (topology.Members.Count / 2) + 1;
     public string DataDirectory { get; } = topology.DataDirectory;
     public string CertificatesDirectory { get; } = topology.CertificatesDirectory;

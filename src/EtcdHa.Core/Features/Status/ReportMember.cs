@@ -7,7 +7,7 @@ internal sealed class ReportMember(EtcdMemberIdentity identity, ReportHost host,
     public string ClientUrl { get; } = identity.ClientUrl;
     public string PeerUrl { get; } = identity.PeerUrl;
     public string MetricsUrl { get; } = identity.MetricsUrl;
-    public string? FoundingMemberId { get; } = identity.MemberId;
+    public string? BootstrapMemberId { get; } = identity.MemberId;
     public IReadOnlyList<string> ExtraArguments { get; } = [.. identity.Member.ExtraArgs.Select(ReportSecrets.Argument)];
     public IReadOnlyList<string> ExtraEnvironment { get; } = [.. identity.Member.ExtraEnvs.Select(e => e.Name)];
     public ReportHost Host { get; } = host;

@@ -13,14 +13,16 @@ internal static class ReportSummarizer
     {
         EtcdPlanStepResult[]? done = material.Run is null ? null
             : [.. material.Run.Steps.Where(s => s.Outcome == EtcdPlanStepOutcome.Done)];
-        ReportHealth[] requested = [.. report.Members.Select(m => m.Health).OfType<ReportHealth>()];
-        bool? healthy = requested.Length == 0 ? null : requested.Length == report.Members.Count && requested.All(h => h.Healthy);
+        ReportHealth[] healthResults = [.. report.Members.Select(m => m.Health).OfType<ReportHealth>()];
+        bool? healthy = healthResults.Length == 0
+            ? null
+            : healthResults.Length == report.Members.Count && healthResults.All(h => h.Healthy);
         return new ReportSummary
         {
             Healthy = healthy,
-            HealthyMembers = requested.Count(h => h.Healthy),
+            HealthyMembers = healthResults.Count(h => h.Healthy),
             HostsSeen = report.Members.Count(m => m.Host.Problem is null),
-            FilesValid = report.Files.Count(f => f.Right),
+            FilesValid = report.Files.Count(f => f.Valid),
             Changes = done?.Length,
             Restarts = done?.Count(s => s.Step.RestartsUnit is not null),
             PendingChanges = material.Pending?.Steps.Count,
@@ -48,9 +50,9 @@ internal static class ReportSummarizer
 
     private static IEnumerable<ReportFinding> Findings(ClusterReport report, ReportMaterial material)
     {
-        if (material.HealthProblem is { } notQueried)
+        if (material.HealthProblem is { } healthProblem)
         {
-            yield return new(ReportSeverity.Warning, null, $"health was not checked: {notQueried}");
+            yield return new(ReportSeverity.Warning, null, $"health was not checked: {healthProblem}");
         }
 
         if (material.Run is { Outcome: not (EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged) } run)
@@ -101,7 +103,7 @@ internal static class ReportSummarizer
             }
         }
 
-        foreach (ReportFile file in report.Files.Where(f => !f.Right))
+        foreach (ReportFile file in report.Files.Where(f => !f.Valid))
         {
             yield return new(ReportSeverity.Problem, file.Member, $"{file.Path}: {string.Join("; ", file.Findings)}");
         }

@@ -72,7 +72,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// version that the upgrade installs next or the oldest running etcd version.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
-        .FirstOrDefault(m => m is not null && Installed(view, m) is { } has && (has == Next || has == _oldest)
+        .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
             && view.Hosts[m.Name].IsKubeletRunning);
 
     private EtcdTopology Now => view.Quorum.Topology;
@@ -141,8 +141,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             foreach (EtcdTopology hop in Hops.DistinctBy(EtcdImage.For))
             {
                 context.Events.Progress(member, "Pulling " + EtcdImage.For(hop));
-                var site = new MemberTarget(hop, member, session.HostName, stagingPath);
-                pulled.Add(await ImagePuller.PullAsync(session, site, PullTime, context.Log, token));
+                var target = new MemberTarget(hop, member, session.HostName, stagingPath);
+                pulled.Add(await ImagePuller.PullAsync(session, target, PullTime, context.Log, token));
             }
         }, cancellationToken);
 
@@ -167,7 +167,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
-                .Where(m => Installed(view, m.Member!) is { } has && has != Next && has != _oldest)
+                .Where(m => Installed(view, m.Member!) is { } installedVersion && installedVersion != Next && installedVersion != _oldest)
                 .Select(m => $"{m.Name}: {m.Reason}"),
         ];
         string[] problems =
@@ -187,7 +187,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         if (_oldest is null || VersionOf(desired) is not { } version)
         {
             yield return Row(
-                EtcdUpgradeCheckKind.UpgradePath, _oldest is null ? "no member reports its version" : $"{desired.ImageTag} is not a version",
+                EtcdUpgradeCheckKind.UpgradePath,
+                _oldest is null ? "no member reports its version" : $"{desired.ImageTag} is not a version",
                 EtcdCheckSeverity.Error, "Specify a version, such as 3.5.30, and check the cluster with Test-EtcdClusterHealth.");
             yield break;
         }

@@ -160,7 +160,9 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
     // Returns the warning that -Undo stops working once the last member has restarted with the newer etcd minor version, or an empty string
     // if that does not apply.
     private static string RollbackNotice(UpgradeState state, EtcdTopology hop)
-        => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop) ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK" : "";
+        => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop)
+            ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK"
+            : "";
 
     private PlanRequest Install(UpgradeState state, EtcdTopology hop)
         => new(hop, state.MembersOf(hop), Context.StagingPath, request.Install);

@@ -86,9 +86,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     {
         IReadOnlyList<CertificateFile> files = filesOf(null);
         HostAnswer first = await session.QueryAsync([.. queries, Query(files)], cancellationToken);
-        IReadOnlyList<CertificateFile> reported = filesOf(first);
-        HostAnswer answer = reported.SequenceEqual(files) ? first : await session.QueryAsync([Query(reported)], cancellationToken);
-        return (Read(answer, reported, profileOf), first);
+        IReadOnlyList<CertificateFile> actualFiles = filesOf(first);
+        HostAnswer answer = actualFiles.SequenceEqual(files) ? first : await session.QueryAsync([Query(actualFiles)], cancellationToken);
+        return (Read(answer, actualFiles, profileOf), first);
     }
 
     private static HostQuery Query(IReadOnlyList<CertificateFile> files)
@@ -143,7 +143,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         EtcdCertificateFinding?[] findings =
         [
             wrongKey is null ? null : new(EtcdCertificateState.KeyMismatch, $"its key {file.KeyPath} {wrongKey}"),
-            IsAccessibleToOthers(key, OthersRead) ? new(EtcdCertificateState.InsecurePermissions, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}") : null,
+            IsAccessibleToOthers(key, OthersRead)
+                ? new(EtcdCertificateState.InsecurePermissions, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}")
+                : null,
             IsAccessibleToOthers(certificate, OthersWrite)
                 ? new(EtcdCertificateState.InsecurePermissions, $"its mode is {StepChange.Octal(certificate.Mode)}") : null,
         ];

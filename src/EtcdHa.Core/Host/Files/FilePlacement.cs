@@ -14,9 +14,9 @@ internal static class FilePlacement
         IReadOnlyList<StepChange> changes = StepComparer.Compare(steps, state);
 
         // A symbolic link in place of the CA certificate counts as a different CA, because the certificate must be a regular file.
-        const StepDifference OtherAuthority = StepDifference.Content | StepDifference.Kind;
+        const StepDifference OtherCa = StepDifference.Content | StepDifference.Kind;
         return refusal is not null
-            && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherAuthority) != 0)
+            && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherCa) != 0)
             ? throw refusal
             : changes;
     }
@@ -26,13 +26,13 @@ internal static class FilePlacement
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StepChange> changes, HostState state, StepTools tools, CancellationToken cancellationToken)
     {
-        StepChange[] desired = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep)];
-        if (desired.Length > 0)
+        StepChange[] pending = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep)];
+        if (pending.Length > 0)
         {
-            await tools.ApplyAsync(desired, () => session.PlaceAsync(changes, state, cancellationToken), cancellationToken);
+            await tools.ApplyAsync(pending, () => session.PlaceAsync(changes, state, cancellationToken), cancellationToken);
         }
 
-        foreach (StepChange change in desired)
+        foreach (StepChange change in pending)
         {
             tools.Log.Verbose($"{session.HostName}: {change.Change} {change.Path} ({change.Reason})");
         }

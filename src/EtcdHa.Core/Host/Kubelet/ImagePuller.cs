@@ -98,8 +98,8 @@ internal static class ImagePuller
             RemoteOutput answer = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
             if (answer.ExitCode == PullFailed)
             {
-                string said = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
-                throw new EtcdHostException(errorId, target.HostName, tool.Name, image, said, setting) { Subject = target.Member };
+                string errorText = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
+                throw new EtcdHostException(errorId, target.HostName, tool.Name, image, errorText, setting) { Subject = target.Member };
             }
 
             bool wasThere = answer.ThrowIfFailed().Answer.Value("present") is not null;
@@ -123,7 +123,8 @@ internal static class ImagePuller
             ? KubeadmImages.All(topology).First(i => i.Repository.EndsWith("/pause", StringComparison.Ordinal)).Image
             : null);
 
-    /// <exception cref="EtcdHostException"><c>ImageToolNotFound</c>, and the errors of <see cref="KubeletSettingsResolver.RuntimeFor"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>ImageToolNotFound</c>, and the errors of
+    /// <see cref="KubeletSettingsResolver.RuntimeFor"/>.</exception>
     public static (ImageTool Tool, ObservedRuntime? Runtime) Choose(MemberTarget target, KubeletFacts facts, List<string> warnings)
     {
         string? endpoint = target.Kubelet.ContainerRuntimeEndpoint;
@@ -176,7 +177,7 @@ internal static class ImagePuller
         {{tool.QueryScript(image)}}if [ -n "$found" ]; then printf 'present|%s\n' "$found"; exit 0; fi
         {{HostsScript(runtime?.RegistryConfigPath, ImageTool.RegistryOf(image))}}
         {{tool.Pull}} >&2 || exit {{PullFailed}}
-        found=$(look 2>/dev/null) || found=
+        found=$(inspect_image 2>/dev/null) || found=
         printf 'pulled|%s\n' "$found"
         """.ReplaceLineEndings("\n");
 }

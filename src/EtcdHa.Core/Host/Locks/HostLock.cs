@@ -19,7 +19,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
 
     private CancellationTokenSource _ending = new();
     private Task _heartbeat = Task.CompletedTask;
-    private CancellationToken _asked;
+    private CancellationToken _callerToken;
     private bool _isHeld;
     private bool _mayBeHeld;
     private string? _seen;
@@ -36,7 +36,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         => (await RunAsync(new RemoteScript("acquire the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
 
     /// <param name="stages">The directories in which the script creates temporary files.</param>
-    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: nothing was changed.</exception>
+    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: nothing was
+    /// changed.</exception>
     public Task<RemoteOutput> ChangeAsync(RemoteScript script, IEnumerable<string> stages, CancellationToken cancellationToken)
         => RunAsync(script with { Text = HostLockScript.Wrap(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
@@ -70,7 +71,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             _mayBeHeld = _isHeld = false;
             RemoteScript release = Script("release the lock", HostLockScript.Release(run)) with
             {
-                Timeout = _asked.IsCancellationRequested ? ShortTimeout : ReleaseTimeout,
+                Timeout = _callerToken.IsCancellationRequested ? ShortTimeout : ReleaseTimeout,
             };
             Task released = shell().RunAsync(release, CancellationToken.None);
             await released.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -91,7 +92,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         _mayBeHeld = true;
-        _asked = cancellationToken;
+        _callerToken = cancellationToken;
         RemoteOutput output = await shell().RunAsync(
             script with { AsRoot = true, OnCancelled = HostLockScript.Release(run) }, cancellationToken);
         if (OwnOutput(output) is { } own)

@@ -93,8 +93,8 @@ public sealed class ReportBuilderTests
     public void The_IDs_of_the_founding_are_those_etcd_computes()
     {
         ClusterReport report = SampleReport.Right();
-        Assert.Equal(EtcdHa.Core.Spec.Topology.MemberIdentities.Of(SampleReport.Topology, null).Select(m => m.MemberId), report.Members.Select(m => m.FoundingMemberId));
-        Assert.Null(SampleReport.Of(SampleReport.Topology with { InitialClusterToken = null, IsTokenGenerated = true }).Cluster.FoundingClusterId);
+        Assert.Equal(EtcdHa.Core.Spec.Topology.MemberIdentities.Of(SampleReport.Topology, null).Select(m => m.MemberId), report.Members.Select(m => m.BootstrapMemberId));
+        Assert.Null(SampleReport.Of(SampleReport.Topology with { InitialClusterToken = null, IsTokenGenerated = true }).Cluster.BootstrapClusterId);
     }
 
     [Fact]

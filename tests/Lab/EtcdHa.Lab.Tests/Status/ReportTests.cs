@@ -26,8 +26,8 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
             JsonElement header = status.GetProperty("header");
             Assert.Equal(Hex(header.GetProperty("member_id")), Text(member, "health.memberId"));
             Assert.Equal(Hex(header.GetProperty("cluster_id")), Text(member, "health.clusterId"));
-            Assert.Equal(Text(report, "cluster.foundingClusterId"), Text(member, "health.clusterId"));
-            Assert.Equal(Text(member, "foundingMemberId"), Text(member, "health.memberId"));
+            Assert.Equal(Text(report, "cluster.bootstrapClusterId"), Text(member, "health.clusterId"));
+            Assert.Equal(Text(member, "bootstrapMemberId"), Text(member, "health.memberId"));
             Assert.Equal(status.GetProperty("raftTerm").GetUInt64(), member.GetProperty("health").GetProperty("raftTerm").GetUInt64());
             Assert.InRange(member.GetProperty("health").GetProperty("raftIndex").GetUInt64(), 1UL, status.GetProperty("raftIndex").GetUInt64());
             Assert.Equal(status.GetProperty("version").GetString(), Text(member, "health.version"));
@@ -39,7 +39,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
 
             JsonElement[] files = [.. report.GetProperty("files").EnumerateArray().Where(f => Text(f, "member") == host.Name)];
             Assert.Equal(host.Name == "infra0" ? 17 : 16, files.Length);
-            Assert.All(files, file => Assert.True(file.GetProperty("right").GetBoolean(), $"{host}: {file}"));
+            Assert.All(files, file => Assert.True(file.GetProperty("valid").GetBoolean(), $"{host}: {file}"));
             string paths = string.Join(' ', files.Select(f => $"'{Text(f, "path")}'"));
             string[] there = host.Root($"for p in {paths}; do echo $(stat -c '%n %U:%G 0%a' \"$p\") $([ -d \"$p\" ] || sha256sum < \"$p\" | cut -c1-64); done").Split('\n');
             Assert.Equal(there, files.Select(f => $"{Text(f, "path")} {Text(f, "owner")} {Text(f, "mode")} {Text(f, "sha256")}".TrimEnd()));
@@ -89,7 +89,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(3, steps.Count(s => Text(s, "target") == "/etc/kubernetes/manifests/etcd.yaml" && Text(s, "reason") == "content differs"));
         Assert.All(steps, s => Assert.Equal(JsonValueKind.Null, s.GetProperty("outcome").ValueKind));
         Assert.True(json.RootElement.GetProperty("summary").GetProperty("healthy").GetBoolean());
-        Assert.Equal(3, json.RootElement.GetProperty("files").EnumerateArray().Count(f => !f.GetProperty("right").GetBoolean() && Text(f, "path") == "/etc/kubernetes/manifests/etcd.yaml"));
+        Assert.Equal(3, json.RootElement.GetProperty("files").EnumerateArray().Count(f => !f.GetProperty("valid").GetBoolean() && Text(f, "path") == "/etc/kubernetes/manifests/etcd.yaml"));
         Assert.Contains("Pending changes", text, StringComparison.Ordinal);
         Assert.Equal(before, Hosts.Select(h => h.Fingerprint()));
         Assert.Equal(staging, WorkstationFiles.Fingerprint(Cluster.Staging));

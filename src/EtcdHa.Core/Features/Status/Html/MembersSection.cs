@@ -55,7 +55,7 @@ internal static class MembersSection
 
     private static Markup Identity(ReportMember member)
     {
-        Markup joined = member.FoundingMemberId is not { } id ? Unknown
+        Markup joined = member.BootstrapMemberId is not { } id ? Unknown
             : member.Health?.MemberId is not { } running ? Unknown
             : running == id ? Text("at bootstrap")
             : Text("later");
