@@ -36,7 +36,7 @@ public sealed class HostApiServerTests
             token => host.Connector.ConnectAsync(TestHost.Target, token), new Uri($"https://127.0.0.1:{server.Address.Port}"),
             TestContext.Current.CancellationToken, () => isUnverified = true);
 
-        Assert.Equal(isReady ? null : $"/readyz answers HTTP/1.1 {status}", problem);
+        Assert.Equal(isReady ? null : $"/readyz returned HTTP/1.1 {status}", problem);
         Assert.Equal(status.StartsWith("401", StringComparison.Ordinal), isUnverified);
     }
 

@@ -39,7 +39,7 @@ internal sealed record ClusterView
         && Quorum.Topology.Members.All(IsDown);
 
     /// <summary>Checks whether the quorum has been lost for longer than an election or a brief overload would explain.</summary>
-    /// <param name="steady">How long the quorum must have been lost. If enough voters may still be running to form a quorum, six times this
+    /// <param name="stabilityPeriod">How long the quorum must have been lost. If enough voters may still be running to form a quorum, six times this
     /// period is required.</param>
     public bool IsQuorumLost(TimeSpan stabilityPeriod)
         => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);

@@ -9,9 +9,9 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// Connects to a member's client and peer ports with a client certificate from each CA. These certificates are valid for one hour and are
 /// never copied to a host. They have no SANs, because etcd would compare a peer's SANs with its source address.
 /// </summary>
-/// <param name="staying">Credentials signed by the CA that remains after the rotation, or null if that CA's key is not in the staging
+/// <param name="targetCaClient">Credentials signed by the CA that remains after the rotation, or null if that CA's key is not in the staging
 /// folder.</param>
-/// <param name="going">Credentials signed by the CA that the rotation removes, or null if that CA's key is not in the staging
+/// <param name="outgoingCaClient">Credentials signed by the CA that the rotation removes, or null if that CA's key is not in the staging
 /// folder.</param>
 internal sealed class CaProbes(
     ClusterHosts hosts, EtcdTopology topology, EtcdClientCredentials? targetCaClient, EtcdClientCredentials? outgoingCaClient) : IDisposable
