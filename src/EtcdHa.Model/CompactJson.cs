@@ -10,7 +10,8 @@ namespace EtcdHa;
 /// Enums and durations are written as text. Nested records are complete, regardless of -Depth.</summary>
 internal static class CompactJson
 {
-    // ConvertTo-Json does not apply its depth limit inside a JObject. The type is PowerShell's own, so it is found at run time.
+    // Nested records are converted to Newtonsoft's JObject, because ConvertTo-Json does not apply its depth limit inside a JObject.
+    // PowerShell ships that type, so it is looked up at run time.
     private static readonly MethodInfo? ToJObject =
         Type.GetType("Newtonsoft.Json.Linq.JObject, Newtonsoft.Json")?.GetMethod("FromObject", [typeof(object)]);
 
@@ -41,7 +42,8 @@ internal static class CompactJson
         _ => value,
     };
 
-    // Converts a nested record. Its topology and staging folder are left out, because the outer object already names them.
+    // Converts a record that is a property of another record. Its Topology and StagingPath properties are left out, because the outer
+    // record already has them.
     private static object? Nested(object record)
     {
         OrderedDictionary values = Values(

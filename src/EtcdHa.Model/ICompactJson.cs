@@ -5,7 +5,10 @@ using System.Runtime.InteropServices;
 
 namespace EtcdHa;
 
-/// <summary>Makes ConvertTo-Json write a record as <see cref="CompactJson"/> describes. Every public record implements it.</summary>
+/// <summary>
+/// Makes ConvertTo-Json write a record in the short form that <see cref="CompactJson"/> defines. Every public record implements this
+/// interface.
+/// </summary>
 /// <remarks>
 /// <para>ConvertTo-Json has no extension point. It reads all public properties by reflection, ignores type data for them, and skips only
 /// those that have Newtonsoft's JsonIgnore. The properties must stay public for pipeline binding and for scripts.</para>
@@ -24,13 +27,14 @@ internal interface ICompactJson : IDynamicInterfaceCastable
     RuntimeTypeHandle IDynamicInterfaceCastable.GetInterfaceImplementation(RuntimeTypeHandle interfaceType)
         => typeof(IJsonDictionary).TypeHandle;
 
-    // IDictionary inherits Count from ICollection. IEnumerable is left out, because PowerShell tests for it on every pipeline object.
+    // A record poses as IDictionary and as ICollection, from which IDictionary inherits Count. It must not pose as IEnumerable, because
+    // PowerShell tests every pipeline object for that interface.
     private static bool IsDictionary(RuntimeTypeHandle type)
         => type.Equals(typeof(IDictionary).TypeHandle) || type.Equals(typeof(ICollection).TypeHandle);
 
     /// <summary>The members of <see cref="IDictionary"/> that ConvertTo-Json calls.</summary>
     [DynamicInterfaceCastableImplementation]
-    [SuppressMessage("Usage", "CA2256", Justification = "Only ConvertTo-Json can obtain this interface, and it needs no other member.")]
+    [SuppressMessage("Usage", "CA2256", Justification = "Only ConvertTo-Json uses this interface, and it calls only the members below.")]
     private interface IJsonDictionary : IDictionary
     {
         int ICollection.Count => CompactJson.PropertiesOf(this).Count();

@@ -24,7 +24,8 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
     /// </summary>
     public void OnRemove(PSModuleInfo psModuleInfo) => AssemblyLoadContext.Default.Resolving -= ResolveCore;
 
-    // Resolve only EtcdHa.Core for the default context. Other missing assemblies do not belong to this module.
+    // Loads EtcdHa.Core when the default load context cannot find it. Any other missing assembly is ignored, because it does not belong to
+    // this module.
     private static Assembly? ResolveCore(AssemblyLoadContext context, AssemblyName name) =>
         name.Name == DependencyLoadContext.EntryAssembly ? DependencyLoadContext.Instance.LoadFromAssemblyName(name) : null;
 
@@ -32,7 +33,8 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
     {
         public const string EntryAssembly = "EtcdHa.Core";
 
-        // One context per process: an assembly cannot be unloaded while a runspace uses it, and Import-Module -Force reuses it.
+        // The process has only one such load context, which Import-Module -Force reuses. An assembly cannot be unloaded while a runspace
+        // uses it.
         public static readonly DependencyLoadContext Instance = new();
 
         private static readonly string Folder =
@@ -43,7 +45,8 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
         private static readonly string Compiled =
             Path.Combine(Folder, $"net{Environment.Version.Major}-{RuntimeInformation.RuntimeIdentifier}");
 
-        // Assemblies that are not in the folder (.NET, PowerShell, EtcdHa.Model) are shared: null falls back to the default context.
+        // Loads an assembly from the module's Dependencies folder. For any other assembly (.NET, PowerShell, EtcdHa.Model), returns null,
+        // so that the default load context supplies it.
         protected override Assembly? Load(AssemblyName assemblyName)
         {
             string file = assemblyName.Name + ".dll";

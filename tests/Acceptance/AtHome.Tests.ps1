@@ -28,7 +28,7 @@ Describe 'Arguments' {
         { New-EtcdTopology @{ Name = 'infra0' } } | Should -Throw '*Address is missing*'
         $rows = 'Name,Address,ClientPort', 'infra0,10.0.0.6,', 'infra1,10.0.0.7,abc', 'infra2,10.0.0.8,' | ConvertFrom-Csv
         $made = $null
-        { $rows | New-EtcdTopology -OutVariable made } | Should -Throw "*ClientPort value 'abc' of member infra1*"
+        { $rows | New-EtcdTopology -OutVariable made } | Should -Throw "*infra1 has the invalid value 'abc' in the column ClientPort*"
         { $rows | New-EtcdMember | New-EtcdTopology -OutVariable made } | Should -Throw -ErrorId 'MemberColumnInvalid,*'
         $made | Should -BeNullOrEmpty
         { New-EtcdTopology @{ Name = 'infra0'; Address = 'no address' } } | Should -Throw "*'no address'*"

@@ -7,8 +7,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Everything that an operation needs to work on one cluster. The context owns nothing: its creator closes the connections, and
-/// copies made with <c>with</c> share them.</summary>
+/// <summary>
+/// Everything that an operation needs to work on one cluster. The context does not own its connections: the code that created the context
+/// closes them. Copies made with <c>with</c> share the same connections.
+/// </summary>
 /// <param name="StagingPath">The staging folder, as an absolute path. It need not exist.</param>
 /// <param name="Hosts">The SSH connections to the members' hosts.</param>
 /// <param name="Etcd">The client for etcd's API.</param>
@@ -29,7 +31,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// <summary>SSH access to hosts other than the members' hosts.</summary>
     public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }
 
-    /// <summary>The <see cref="ClusterGuard"/> whose safety checks the command has passed; null if no such checks have run.</summary>
+    /// <summary>The <see cref="ClusterGuard"/> that ran the safety checks for this command; null if the checks have not run.</summary>
     public ClusterGuard? Guard => Hosts.Guard as ClusterGuard;
 
     public StagingFolder Staging => new(StagingPath);
@@ -90,8 +92,8 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     }
 
     /// <summary>
-    /// Disrupts one member at a time, as <see cref="QuorumGuard.RollAsync"/> does. If a member fails, that member and the skipped members
-    /// after it are reported to <see cref="RunEvents.HostFailed"/>.
+    /// Restarts or stops one member at a time, as <see cref="QuorumGuard.RollAsync"/> does. If a member fails, the remaining members are
+    /// skipped. The failed member and the skipped members are reported to <see cref="RunEvents.HostFailed"/>.
     /// </summary>
     public Task RollAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt,
@@ -101,7 +103,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
             (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name)),
             cancellationToken, areCutOff, step);
 
-    /// <summary>Observes the hosts of a request in parallel.</summary>
+    /// <summary>Inspects, in parallel, the hosts of the members that <paramref name="request"/> lists.</summary>
     /// <returns>The results in the order of the request's members. Failed hosts are omitted.</returns>
     public async Task<IReadOnlyList<T>> ObserveHostsAsync<T>(
         PlanRequest request, Func<HostSession, MemberTarget, CancellationToken, Task<T>> observe, CancellationToken cancellationToken)

@@ -12,9 +12,9 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// The safety check that every command passes before it changes a member's host. The guard inspects all reachable hosts, including hosts
-/// that the command does not target, and applies <see cref="SafetyRules"/>. Afterwards the guard blocks connections to hosts of another
-/// cluster, and checks the rules again when the command takes the hosts' locks.
+/// Decides whether a command may change the members' hosts. The guard inspects all reachable hosts, even those that the command does not
+/// target, and applies <see cref="SafetyRules"/>. It applies the rules again when the command locks the hosts. It also blocks later
+/// connections to any host that belongs to another cluster.
 /// </summary>
 /// <param name="hosts">The command's connections.</param>
 /// <param name="newHealth">Creates a client for etcd's API.</param>
@@ -23,8 +23,8 @@ internal sealed class ClusterGuard(
     int throttleLimit,
     TimeProvider clock) : IHostGuard
 {
-    // How long an inspection of the hosts stays valid. A command that takes its locks within this time has not waited at a confirmation
-    // prompt, so the hosts are not inspected again.
+    // The hosts are inspected again when a command locks them, unless the previous inspection is more recent than this. A command that is
+    // this fast cannot have waited at a confirmation prompt.
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
@@ -38,7 +38,8 @@ internal sealed class ClusterGuard(
     public ChangeRequest Request => request;
 
     /// <summary>
-    /// The topology to work with. If the cluster has been bootstrapped, the topology has the cluster ID, even if no ID was recorded.
+    /// The topology that the command should use. If the given topology has no cluster ID but the cluster exists, the ID from the hosts is
+    /// filled in.
     /// </summary>
     public EtcdTopology Topology
         => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
@@ -46,7 +47,7 @@ internal sealed class ClusterGuard(
     /// <summary>The members whose hosts have none of the cluster's data.</summary>
     public IReadOnlyList<EtcdMember> MembersWithoutData => [.. _facts.WithoutData.Select(h => h.Member)];
 
-    /// <summary>Inspects the cluster and applies the rules. Changes nothing.</summary>
+    /// <summary>Inspects the cluster and throws if one of the <see cref="SafetyRules"/> forbids the command. Changes nothing.</summary>
     /// <exception cref="EtcdClusterException"><c>BootstrapRefused</c>, <c>LocalStateStale</c>, <c>MinorVersionChange</c>,
     /// <c>OperationUnfinished</c>, <c>RestoreUnfinished</c>.</exception>
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>, <c>HostIdentityMismatch</c>,
@@ -69,8 +70,8 @@ internal sealed class ClusterGuard(
     }
 
     /// <summary>
-    /// Does what earlier commands left undone: records the cluster ID in the topology, and removes the working files of a finished restore
-    /// from the hosts. Must not be called with -WhatIf.
+    /// Finishes two tasks that an earlier command may have missed: records the cluster ID in the topology, and removes the temporary files
+    /// of a finished restore from the hosts. Must not be called with -WhatIf.
     /// </summary>
     public async Task FinishBookkeepingAsync(HostRun run, CancellationToken cancellationToken)
     {
@@ -131,8 +132,8 @@ internal sealed class ClusterGuard(
             0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
             async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
 
-        // Read the staging folder's topology here, because Restore-EtcdCluster passes a topology that lacks the staged values: it replaces
-        // the initial-cluster-token.
+        // Take the cluster ID and the initial-cluster-token from the staging folder if the given topology lacks them. That happens with
+        // Restore-EtcdCluster, which does not load them because it generates a new token.
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         EtcdTopology known = topology with
         {
@@ -171,7 +172,8 @@ internal sealed class ClusterGuard(
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
     }
 
-    // Only members with a running etcd are queried, so a host that is down does not cause a second timeout.
+    // Adds etcd's member list to the facts. Only members with a running etcd are queried, so that a host that already timed out over SSH
+    // does not cause a second timeout.
     private async Task<ClusterFacts> WithMemberListAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         EtcdTopology running = topology with
@@ -196,13 +198,15 @@ internal sealed class ClusterGuard(
         }
         catch (EtcdCertificateException)
         {
-            // Without a client certificate, only the hosts' facts are available. A command that needs etcd's API reports this error itself.
+            // Without a client certificate, etcd cannot be queried, so continue without the member list. A command that needs etcd's API
+            // reports the certificate error itself.
             return facts;
         }
     }
 
-    // Without a quorum, the last known member list comes from the hosts' files. A listed address that is not in the topology belongs either
-    // to a lost host that the operator has replaced in the topology, or to a live member that is missing from a stale topology.
+    // Finds live members that are missing from the topology, which means that the topology is outdated. Without a quorum, the member list
+    // must be read from the hosts' files. Each address there that the topology lacks is contacted, because it may instead be a lost host
+    // that the operator has already replaced.
     private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
@@ -212,7 +216,8 @@ internal sealed class ClusterGuard(
                     : null));
         return [.. found.OfType<string>()];
 
-        // The host's SSH key may be unknown and etcd may be stopped, so try both SSH and etcd's API.
+        // Checks whether a host still belongs to this cluster. Tries SSH first and then etcd's API, because either can fail on a live host:
+        // its SSH host key may be unknown, or its etcd may be stopped.
         async Task<bool> IsAliveAsync(EtcdMember member)
         {
             HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
@@ -225,8 +230,8 @@ internal sealed class ClusterGuard(
             await using EtcdClusterClient health = newHealth();
             try
             {
-                // Borrow the name of the topology's first member, because the health check looks up its client certificate in the staging
-                // folder by member name.
+                // Give this unlisted member the name of the topology's first member. The health check uses the member name to find a client
+                // certificate in the staging folder.
                 EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
                 return (await health.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
             }
@@ -237,9 +242,9 @@ internal sealed class ClusterGuard(
         }
     }
 
-    // Checks whether the cluster ever had a quorum. A data directory alone does not show that, because etcd creates it earlier. Before the
-    // first quorum, the database has revision 1 and at most one Raft entry per initial member. An unreadable database counts as having had
-    // a quorum.
+    // Checks whether the cluster ever had a quorum, by reading the members' databases. A data directory alone proves nothing, because etcd
+    // creates it before the first quorum. Until that quorum, a database has revision 1 and at most one Raft entry per initial member. If a
+    // database cannot be read, assume that the cluster had a quorum.
     private async Task<bool> HasCommittedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         DataPosition?[] positions = await Task.WhenAll(facts.Members.Select(

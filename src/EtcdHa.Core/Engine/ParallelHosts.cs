@@ -2,7 +2,7 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Parallel work on hosts.</summary>
+/// <summary>Runs an action on several hosts in parallel.</summary>
 internal static class ParallelHosts
 {
     /// <summary>Runs the same work on every member's host. A failed host is reported, and the other hosts continue.</summary>

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Engine;
 /// <param name="Summary">What the procedure will do, as one instruction without a period.</param>
 internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases)
 {
-    /// <summary>The phases that are needed, in order.</summary>
+    /// <summary>The phases of the plan in the order in which they run. Phases that have nothing to do are left out.</summary>
     public IReadOnlyList<Phase> Phases { get; } = [.. Phases.Where(phase => phase.IsNeeded)];
 
     /// <summary>Text that is shown between the summary and the phases, such as file diffs.</summary>
@@ -22,17 +22,17 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public PhaseStep? Lock { get; init; }
 
     /// <summary>
-    /// Whether each host is locked, and its journal started, only when that host is first changed. Set this for a plan that was made
-    /// without inspecting the hosts: if such a plan changes nothing, it must leave no trace on the hosts.
+    /// Whether to delay locking a host and starting its journal until the first change on that host. Set this for a plan that was made
+    /// without inspecting the hosts. Such a plan may turn out to change nothing, and must then leave no trace on the hosts.
     /// </summary>
     public bool LocksOnDemand { get; init; }
 
-    /// <summary>The <see cref="Lock"/> of a plan that changes no member's host.</summary>
+    /// <summary>A value for <see cref="Lock"/> that locks nothing. Use it for a plan that changes no member's host.</summary>
     public static PhaseStep NoHosts { get; } = _ => Task.CompletedTask;
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
 
-    /// <summary>The phases whose verification runs even if the plan has no changes.</summary>
+    /// <summary>The phases that verify the cluster even if the plan has no changes.</summary>
     public IReadOnlyList<Phase> AlwaysVerified => [.. Phases.Where(phase => phase.IsAlwaysVerified)];
 }
 
@@ -62,8 +62,10 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
     /// <summary>The quorum guard that all phases of this procedure share.</summary>
     protected QuorumGuard QuorumGuard { get; } = context.NewQuorumGuard();
 
-    /// <summary>Observes the cluster and lists the phases. Changes nothing. The runner calls it twice: for the confirmation, and again
-    /// when it holds the locks.</summary>
+    /// <summary>
+    /// Inspects the cluster and lists the work that this procedure must do. Changes nothing. <see cref="Runner"/> calls this method twice:
+    /// once to ask the operator for confirmation, and again after it has locked the hosts.
+    /// </summary>
     public abstract Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken);
 
     public ValueTask DisposeAsync() => CloseAsync();

@@ -65,7 +65,7 @@ internal static class ProcedureText
         string completed = Ids(EtcdPhaseOutcome.Completed);
         bool isPastReturn = phases.Any(phase => phase is { IsPointOfNoReturn: true, Outcome: not EtcdPhaseOutcome.NotStarted });
         return $"Completed phases: {completed}. Failed phase: {Ids(EtcdPhaseOutcome.Failed)}."
-            + (isPastReturn ? " The point of no return was reached." : "");
+            + (isPastReturn ? " The operation has passed its point of no return and cannot be rolled back." : "");
 
         string Ids(EtcdPhaseOutcome outcome)
             => string.Join(", ", phases.Where(phase => phase.Outcome == outcome).Select(phase => phase.Id).DefaultIfEmpty("none"));

@@ -18,12 +18,14 @@ internal record RunEvents
     public Action<EtcdMember, Exception> HostFailed { get; init; } = (_, _) => { };
 
     /// <summary>
-    /// Reports that a cluster-wide check failed. Under <see cref="Runner"/>, the callback records the error and returns; by default, it
-    /// throws the error.
+    /// Reports that a cluster-wide check failed. The default callback throws the error. <see cref="Runner"/> sets a callback that records
+    /// the error and returns.
     /// </summary>
     public Action<Exception> Failed { get; init; } = ExceptionDispatchInfo.Throw;
 
-    /// <summary>Reports a failure that must not stop the procedure, and that running the procedure again would not fix.</summary>
+    /// <summary>
+    /// Reports an error without stopping the operation. Use it for an error that running the operation again would not fix.
+    /// </summary>
     public Action<Exception> Incomplete { get; init; } = ExceptionDispatchInfo.Throw;
 
     /// <summary>Adds an object to <see cref="EtcdOperation.Details"/>, which the cmdlet returns.</summary>

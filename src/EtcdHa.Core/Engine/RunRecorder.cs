@@ -11,7 +11,7 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
     /// <summary>The plan's steps, in the order of their numbers.</summary>
     public IReadOnlyList<EtcdPlanStep> Steps { get; init; } = run.Plan.Steps;
 
-    /// <summary>The steps that have not ended yet.</summary>
+    /// <summary>The steps of the plan that have no result yet.</summary>
     public IEnumerable<EtcdPlanStep> Open => Steps.Where(s => !_results.ContainsKey(s.Number));
 
     /// <summary>
@@ -19,10 +19,10 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
     /// </summary>
     public IReadOnlyList<EtcdPlanStepResult> ResultsWithSkipped =>
     [
-        .. Steps.Select(step => _results.GetValueOrDefault(step.Number) ?? AbortedResult(step, "the run ended before this step", null)),
+        .. Steps.Select(step => _results.GetValueOrDefault(step.Number) ?? AbortedResult(step, "the command ended before this step", null)),
     ];
 
-    /// <summary>Returns the steps on a member's host that have not ended yet.</summary>
+    /// <summary>Returns the plan's unfinished steps for one member's host.</summary>
     public IEnumerable<EtcdPlanStep> OpenAt(EtcdMember member) => Open.Where(s => s.HostName is not null && s.Member?.Name == member.Name);
 
     public void Start(EtcdPlanStep step)
@@ -35,7 +35,7 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
 
     public void AlreadyDone(EtcdPlanStep step) => End(ResultOf(step, EtcdPlanStepOutcome.AlreadyDone, step.After.Sha256));
 
-    /// <summary>Ends steps that did not complete. Started steps are marked as failed, and the others as skipped.</summary>
+    /// <summary>Records a result for plan steps that did not complete: Failed if the step was started, otherwise Skipped.</summary>
     public void Abort(IEnumerable<EtcdPlanStep> steps, string reason, Exception? error = null)
         => steps.ToList().ForEach(step => End(AbortedResult(step, reason, error)));
 

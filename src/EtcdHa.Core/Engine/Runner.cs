@@ -37,7 +37,8 @@ internal sealed class Runner
             Incomplete = error => Add(new(error), stops: false),
             Detail = context.Events.Detail + _details.Enqueue,
 
-            // The cluster is observed twice, so suppress duplicate warnings.
+            // The runner inspects the cluster before and after it takes the locks, so the same warning can occur twice. Show each warning
+            // once.
             Warning = text =>
             {
                 if (_warnings.TryAdd(text, true))
@@ -110,7 +111,7 @@ internal sealed class Runner
         return outcome;
     }
 
-    // Returns null if the observation or a precondition failed.
+    // Inspects the cluster and returns the procedure's plan. Returns null if the inspection fails or a precondition is not met.
     private async Task<ProcedurePlan?> PlanAsync(Procedure procedure, CancellationToken cancellationToken)
     {
         _details.Clear();
@@ -205,7 +206,8 @@ internal sealed class Runner
         }
     }
 
-    // Returns false if the check or action failed in a way that stops the procedure. Exceptions propagate only after Ctrl+C.
+    // Runs one check or action of a procedure, and records any error. Returns false if an error must stop the procedure. This method throws
+    // only after Ctrl+C.
     private async Task<bool> TryAsync(PhaseStep? step, CancellationToken cancellationToken)
     {
         int before = _stopping;
@@ -215,7 +217,7 @@ internal sealed class Runner
         }
         catch (HostsFailedException) when (!_failures.IsEmpty)
         {
-            // Each failed host has already been reported.
+            // Count the failure without reporting it, because the error of each failed host has already been reported.
             Interlocked.Increment(ref _stopping);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)

@@ -8,7 +8,10 @@ namespace EtcdHa.Core.Engine;
 /// </summary>
 internal static class TopologyRecorder
 {
-    /// <summary>Applies one change to each copy that exists. Everything else in the copies stays as it is.</summary>
+    /// <summary>
+    /// Applies a change to both saved copies of a topology, if they exist: the operator's file and the copy in the staging folder. All
+    /// other fields stay unchanged.
+    /// </summary>
     /// <param name="topology">The topology that the command works with.</param>
     /// <param name="stagingPath">The absolute path of the staging folder.</param>
     /// <param name="change">Sets the fields to record. It is called once for each copy.</param>

@@ -6,7 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// The topology settings as they are applied on a host. Another operator may have changed them since the topology was written.
+/// The settings that are actually in effect on a host. They can differ from the topology if another operator has changed the host since the
+/// topology was written.
 /// </summary>
 /// <param name="HasCaKey">Whether the host has the CA's private key.</param>
 /// <param name="Schedule">The schedule of the host's backup timer; null if it has none.</param>

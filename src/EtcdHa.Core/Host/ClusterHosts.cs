@@ -99,7 +99,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
             }
             catch (EtcdSshException)
             {
-                // Skip this host. The other hosts still get the change.
+                // Skip a host whose SSH connection fails, so that the script still runs on the remaining hosts.
             }
         }));
 
@@ -143,8 +143,8 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>
-    /// Uses one connection for a member under both its old and its new name, address or SSH target. The connection uses the new values,
-    /// because the old ones may no longer work.
+    /// Handles a change of a member's name, address or SSH target. Afterwards, requests for either the old or the new member share one SSH
+    /// connection. That connection uses the new values, because the old ones may no longer work.
     /// </summary>
     public async Task RedirectAsync(EtcdMember before, EtcdMember after)
     {

@@ -14,8 +14,8 @@ internal static partial class EtcdLog
 {
     private const int MaximumLines = 2;
 
-    // Only logs from the last 10 minutes are read, because an old exit explains nothing. The previous container's log is included, because
-    // a container that has just started has logged little.
+    // Prints the end of etcd's two newest container logs. The second log is included because a container that has just started has logged
+    // little. Logs that have not changed for 10 minutes are skipped, because they do not explain a current failure.
     private const string Script = """
         date '+log-time|%s'
         find -L /var/log/pods -path '*/etcd/*.log' -mmin -10 2>/dev/null | xargs -r ls -1tr 2>/dev/null | tail -n 2 |
@@ -33,7 +33,8 @@ internal static partial class EtcdLog
         Fatal,
     }
 
-    /// <param name="maxAge">Lines that are older by the host's clock are ignored.</param>
+    /// <summary>Returns a query for the error messages in a member's etcd log.</summary>
+    /// <param name="maxAge">The maximum age of a log line, measured with the host's clock. Older lines are ignored.</param>
     public static HostQuery<string> Query(EtcdTopology topology, EtcdMember member, TimeSpan? maxAge = null)
     {
         HostQuery<IReadOnlyList<EtcdProcess>> processes = EtcdProcess.Query(topology);
@@ -110,7 +111,8 @@ internal static partial class EtcdLog
         }
     }
 
-    // 2026-11-26T15:14:42.123456789Z stderr F text (Kubernetes' CRI logging format; P marks a partial line).
+    // Matches the prefix of a line in Kubernetes' CRI log format, such as "2026-11-26T15:14:42.123456789Z stderr F text". F marks a full
+    // line, and P a partial line.
     [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\S+ (?:stdout|stderr) [FP] ")]
     private static partial Regex Cri();
 
@@ -118,7 +120,8 @@ internal static partial class EtcdLog
     [GeneratedRegex("^(flag provided but not defined|flag needs an argument|invalid (boolean )?value )")]
     private static partial Regex FlagError();
 
-    // 2019-06-11 12:03:35.456789 C | package: text (github.com/coreos/pkg/capnslog).
+    // Matches the prefix of a line in etcd's older log format (github.com/coreos/pkg/capnslog), such as "2019-06-11 12:03:35.456789 C |
+    // package: text".
     [GeneratedRegex(@"^\d{4}-\d\d-\d\d [\d:.]+ ([A-Z]) \| (?:[\w/.-]+: )?")]
     private static partial Regex Capnslog();
 }

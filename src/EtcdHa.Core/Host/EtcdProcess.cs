@@ -43,7 +43,7 @@ internal sealed record EtcdProcess(
     private static string Function
         => PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + ShellScript.Load("etcd-processes.sh");
 
-    /// <summary>Whether the process has a database open that is not in the topology's data directory.</summary>
+    /// <summary>Whether this etcd process has opened a database outside the topology's data directory.</summary>
     public bool HoldsOtherData { get; init; }
 
     /// <summary>
@@ -67,14 +67,17 @@ internal sealed record EtcdProcess(
         => [.. answer.Rows("etcd", 6).Select(ReadFields).OfType<EtcdProcess>()];
 
     /// <summary>
-    /// Checks whether the process uses a member's data or ports, regardless of its member name. A manifest change would stop such a
-    /// process.
+    /// Checks whether this etcd process uses the given member's data directory or ports, whatever its --name is. Changing the member's
+    /// manifest would stop such a process.
     /// </summary>
     public bool IsOf(EtcdTopology topology, EtcdMember member)
         => HoldsData || (!HoldsOtherData && Settings["data-dir"] == topology.DataDirectory)
             || Ports.Contains(member.EffectiveClientPort(topology)) || Ports.Contains(member.EffectivePeerPort(topology));
 
-    /// <summary>Checks whether both are the same process, and do not merely share a reused process ID.</summary>
+    /// <summary>
+    /// Checks whether <paramref name="other"/> is this same process. The start time and container are compared too, because process IDs are
+    /// reused.
+    /// </summary>
     public bool IsSame(EtcdProcess other) => (Id, StartedAt, Container) == (other.Id, other.StartedAt, other.Container);
 
     /// <summary>Returns a description such as <c>infra0 (process 4711, container 0123456789ab, data in /var/lib/etcd)</c>.</summary>

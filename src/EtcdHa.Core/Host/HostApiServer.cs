@@ -15,7 +15,8 @@ namespace EtcdHa.Core.Host;
 internal sealed record HostApiServer(
     ApiServerManifest? Manifest, string Text, PathState File, IReadOnlyList<ApiServerProcess> Processes, bool IsKubeletRunning)
 {
-    // From each process's command line, only the --etcd-servers flag leaves the host.
+    // Of each API server's command line, the script prints only the --etcd-servers flag, so that no other argument is sent to the
+    // workstation.
     private const string Script = """
         ! [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] ||
             printf 'manifest|%s\n' "$(head -c 262144 /etc/kubernetes/manifests/kube-apiserver.yaml | base64 -w0)"

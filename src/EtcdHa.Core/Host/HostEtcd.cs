@@ -8,11 +8,11 @@ using EtcdHa.Core.Host.Kubelet;
 namespace EtcdHa.Core.Host;
 
 /// <summary>The state of etcd as seen from its host, rather than through etcd's API.</summary>
-/// <param name="All">All etcd processes, except those of unrelated users.</param>
+/// <param name="All">All etcd processes on the host, except those that belong to unrelated user accounts.</param>
 /// <param name="Own">The etcd processes that use the member's data or ports.</param>
-/// <param name="IsKubeletRunning">Whether the kubelet service is running. A manifest has no effect otherwise.</param>
+/// <param name="IsKubeletRunning">Whether the kubelet service is running. Without a running kubelet, the manifest has no effect.</param>
 /// <param name="Manifest">The member's manifest; null if there is none. If a manifest exists, etcd may start at any moment.</param>
-/// <param name="Data">The owner of the data in the topology's data directory.</param>
+/// <param name="Data">Which member and cluster own the data in the topology's data directory.</param>
 internal sealed record HostEtcd(
     IReadOnlyList<EtcdProcess> All, IReadOnlyList<EtcdProcess> Own, bool IsKubeletRunning, string? Manifest, DataOwnership Data)
 {
@@ -58,8 +58,8 @@ internal sealed record HostEtcd(
     public EtcdCommandLine? NextStart => Pod is { } pod ? pod.Settings(Volumes.ConfigLines[pod.ConfigFile ?? ""]) : null;
 
     /// <summary>
-    /// Whether the next start uses <c>--force-new-cluster</c>. If the manifest hides etcd's settings, for example in a script, the running
-    /// etcd's flags are used instead.
+    /// Whether etcd will use <c>--force-new-cluster</c> at its next start. If the manifest does not show etcd's flags, for example because
+    /// it runs a script, the flags of the running etcd are checked instead.
     /// </summary>
     public bool ForcesNewCluster => Pod is { } pod && NextStart is { } next
         && (pod.ForcesNewCluster || next.ForcesNewCluster || (next["data-dir"] is null && Own.Any(p => p.Settings.ForcesNewCluster)));

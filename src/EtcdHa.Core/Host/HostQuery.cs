@@ -33,12 +33,12 @@ internal sealed record HostQuery<T>(string Script, Func<HostAnswer, T> Read) : H
 /// <summary>A host's response to one round trip of queries.</summary>
 internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(State.Host, Text)
 {
-    /// <summary>The output of each script, keyed by the script's text.</summary>
+    /// <summary>The output of each query script that ran on the host, keyed by the script's text.</summary>
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Returns this response with data added from an earlier response: the state of its paths and units, and the output of the given
-    /// scripts.
+    /// Merges an earlier response from the host into a copy of this response. From the earlier response, it takes the state of paths and
+    /// systemd units, and the output of the given scripts.
     /// </summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
     {

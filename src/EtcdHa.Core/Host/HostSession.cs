@@ -181,8 +181,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         _lock?.RecordChangeCounter(answer);
         _openRun = answer.Value("open");
 
-        // Keep the output of each script for reuse only if it is reliable: no script may have failed, and the output must split into
-        // exactly one part per script.
+        // Save each script's output for later queries only if the output is certain to be complete. That requires that a failing script
+        // fails the whole query, and that the output has exactly one part per script.
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
         return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {

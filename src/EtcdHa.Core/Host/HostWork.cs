@@ -3,7 +3,7 @@ namespace EtcdHa.Core.Host;
 /// <summary>Runs work on one of several hosts. A failure is reported to a callback, so that it does not affect the other hosts.</summary>
 internal static class HostWork
 {
-    /// <returns>False if the work failed.</returns>
+    /// <summary>Runs <paramref name="work"/> for one member. On an error, calls <paramref name="failed"/> and returns false.</summary>
     public static async Task<bool> TryAsync(
         EtcdMember member, Action<EtcdMember, Exception> failed, Func<EtcdMember, CancellationToken, Task> work,
         CancellationToken cancellationToken)

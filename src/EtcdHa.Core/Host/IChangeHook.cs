@@ -8,7 +8,9 @@ namespace EtcdHa.Core.Host;
 /// </summary>
 internal interface IChangeHook
 {
-    /// <summary>The hook's own queries. They run in the same round trip as the queries from which the changes are computed.</summary>
+    /// <summary>
+    /// Additional host queries that this hook needs. They are sent in the same round trip as the installation step's own queries.
+    /// </summary>
     IEnumerable<HostQuery> Queries => [];
 
     /// <summary>Receives the response to <see cref="Queries"/>.</summary>
@@ -16,28 +18,31 @@ internal interface IChangeHook
     {
     }
 
-    /// <summary>Called before the changes are applied. An exception leaves the host unchanged.</summary>
-    /// <param name="changes">The batch, which is never empty and has no unchanged steps.</param>
+    /// <summary>Called before a batch of changes is applied to the host. If this method throws, the batch is not applied.</summary>
+    /// <param name="changes">The batch. It is never empty, and contains only steps that change something.</param>
     Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken);
 
-    /// <summary>Called after all changes were applied. Not called for a batch that failed.</summary>
+    /// <summary>Called after a batch of changes was applied to the host. Not called if the batch failed.</summary>
     Task EndedAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken);
 }
 
-/// <summary>The log, hook and options for one installation step on a host, such as copying files or configuring the kubelet.</summary>
+/// <summary>
+/// The settings for one installation step on a host, such as copying files or configuring the kubelet. They include the log, and an
+/// optional hook that is called before and after the step's changes.
+/// </summary>
 internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
 {
     public TimeSpan KubeletTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether the caller will later wait for the etcd that this kubelet starts to become healthy. If so, no separate check that the
-    /// kubelet stays up is needed.
+    /// Whether the caller waits for etcd to become healthy after this step. A healthy etcd shows that the kubelet works, so the step then
+    /// skips its own check that the kubelet keeps running.
     /// </summary>
     public bool EtcdVerifiesKubelet { get; init; }
 
     /// <summary>
-    /// Called when the installation step has made its last change and is only waiting for it to take effect, so that the caller can start
-    /// other work; null if there is none.
+    /// An optional callback that lets the caller start other work early. It is called when the installation step has made its last change
+    /// and is only waiting for that change to take effect.
     /// </summary>
     public Action? OnWaiting { get; init; }
 
@@ -45,11 +50,15 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
 
     /// <summary>
-    /// A response that was read under the host's lock and is still current, because nothing was changed since; null if there is none.
+    /// The host's response to an earlier query, which can be reused because the host has stayed locked and unchanged since then; null if
+    /// there is no such response.
     /// </summary>
     public HostAnswer? CachedAnswer { get; init; }
 
-    /// <summary>Runs a step's queries together with the hook's queries, and passes the response to the hook.</summary>
+    /// <summary>
+    /// Queries the host for an installation step. The queries of <see cref="Hook"/> run in the same round trip, and the hook also receives
+    /// the host's response.
+    /// </summary>
     public async Task<HostAnswer> ObserveAsync(HostSession session, IEnumerable<HostQuery> queries, CancellationToken cancellationToken)
     {
         HostAnswer answer = await session.QueryAsync([.. queries, .. Hook?.Queries ?? []], cancellationToken, known: CachedAnswer);

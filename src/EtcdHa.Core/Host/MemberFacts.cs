@@ -7,8 +7,9 @@ namespace EtcdHa.Core.Host;
 /// <param name="Texts">The contents of the requested files, by path. Missing files and files over 64 KiB are omitted.</param>
 internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostEtcd Etcd, IReadOnlyDictionary<string, string> Texts)
 {
-    // EtcdHa writes no file larger than 64 KiB. Links are not read, because the text is displayed and saved and a link may point to a
-    // private key. Files in the SSH user's home are read as that user, who could swap them for a link after the check.
+    // Defines a shell function that prints a text file of up to 64 KiB; EtcdHa writes no larger file. Symbolic links are skipped, because a
+    // link may point to a private key, and the text is displayed and saved. Files in the SSH user's home are read as that user, not as
+    // root, because the user could replace a file with a link after the check.
     private const string TextFunction = """
         text() {
             case $1 in '~/'*) p=$home/${1#'~/'} as=as_user ;; *) p=$1 as= ;; esac

@@ -55,7 +55,9 @@ internal static class OperationRecord
             """.ReplaceLineEndings("\n"),
             cancellationToken);
 
-    /// <summary>Removes the operation's record from every connected host. The caller must hold the hosts' locks.</summary>
+    /// <summary>
+    /// Removes the file that marks an operation as unfinished from every connected host. The caller must hold the hosts' locks.
+    /// </summary>
     public static Task EndAsync(ClusterHosts hosts, OperationKind kind, CancellationToken cancellationToken)
         => hosts.ChangeConnectedAsync("record the end of the operation", $"rm -f {Folder}/{kind}\n", cancellationToken);
 }

@@ -39,7 +39,7 @@ internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interv
         return true;
     }
 
-    /// <summary>Pauses, for a loop that checks <see cref="IsExpired"/> itself.</summary>
+    /// <summary>Waits for one polling interval without checking the timeout. The caller must check <see cref="IsExpired"/>.</summary>
     public Task PauseAsync(CancellationToken cancellationToken) => PauseAsync(interval, cancellationToken);
 
     /// <summary>Pauses for a given time instead of the polling interval.</summary>

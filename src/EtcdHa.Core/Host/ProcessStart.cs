@@ -11,7 +11,8 @@ internal static class ProcessStart
     public const string ApiServer = "kube-apiserver";
     public const string Etcd = "etcd";
 
-    // The start time is rounded up, as in StatScript. A process in another network namespace belongs to a tenant's pod and is skipped.
+    // A shell function that prints the start time of a program's processes, rounded up as in StatScript. Processes in another network
+    // namespace are skipped, because they belong to unrelated pods.
     private const string Function = """
         started() {
             boot=$(sed -n 's/^btime //p' /proc/stat)

@@ -20,8 +20,8 @@ internal static class FileRetry
         }
         catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows() && File.Exists(target))
         {
-            // Unlike File.Move, File.Replace works on a file that a reader has opened with FileShare.Delete. Pass a backup name, because a
-            // failure could otherwise lose the old file.
+            // Fall back to File.Replace, which works even while a reader has the target open with FileShare.Delete. Give it a backup file
+            // name, because otherwise a failure could lose the target's old content.
             string old = source + ".old.tmp";
             File.Replace(source, target, old, ignoreMetadataErrors: true);
             TryDelete(old);
@@ -43,7 +43,7 @@ internal static class FileRetry
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Leave the temporary file behind.
+            // Ignore the error: a leftover temporary file must not make the operation fail.
         }
     }
 

@@ -33,7 +33,7 @@ internal static class FolderOwner
     public static bool IsOwnUser(uint user) => user == 0 || user == EffectiveUser() || IsCallerOfSudo("SUDO_UID", user);
 
     /// <summary>
-    /// Applies the check of <see cref="IsOwnUser"/> to a group. Ubuntu and other distributions give each user a private group.
+    /// Whether a group is root's group, the effective group of this process, or the group of the user who started this process with sudo.
     /// </summary>
     public static bool IsOwnGroup(uint group) => group == 0 || group == EffectiveGroup() || IsCallerOfSudo("SUDO_GID", group);
 

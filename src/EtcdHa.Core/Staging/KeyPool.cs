@@ -19,7 +19,7 @@ internal sealed class KeyPool : IDisposable
         _algorithm = algorithm;
         _keys = new(Enumerable.Range(0, count).Select(_ => new Lazy<PrivateKey>(() => PrivateKey.Generate(algorithm))));
 
-        // Generate the keys sequentially on a dedicated thread, because the connections need the thread pool.
+        // Generate the keys one after another on a dedicated thread, so that the thread pool stays free for the SSH connections.
         Lazy<PrivateKey>[] all = [.. _keys];
         _making = Task.Factory.StartNew(
             () => Array.ForEach(all, key => _ = _isClosed ? null : key.Value),

@@ -27,8 +27,8 @@ internal static class RecordedFields
             CaKeyHost = StagedTopology.WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
         };
 
-        // Ignore the file's cluster ID if the staging folder has the same ID as the topology. In that case the file is outdated, because a
-        // cmdlet could not write to the file.
+        // Keep the topology's cluster ID if the staging folder confirms it. A different ID in the topology file is then outdated, because
+        // an earlier cmdlet could not update that file.
         if (file.ClusterId == topology.ClusterId
             || (topology.ClusterId is not null && TopologyStore.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId is { } id
                 && id == topology.ClusterId))

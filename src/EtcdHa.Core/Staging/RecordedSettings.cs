@@ -2,8 +2,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Finds the current control plane hosts and backup schedule. Commands record them in the topology file and the staging folder,
-/// so a <c>$topology</c> variable may be older than both.</summary>
+/// <summary>
+/// Reads the current control plane hosts and backup schedule from the topology file and the staging folder. Commands update these settings
+/// on disk, so the values in a <c>$topology</c> variable may be outdated.
+/// </summary>
 internal static class RecordedSettings
 {
     /// <summary>

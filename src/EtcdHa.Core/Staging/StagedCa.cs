@@ -128,7 +128,7 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         return new Pair(certificate, key is not null);
     }
 
-    // Deletes the old key if there is no new key. Returns whether anything changed.
+    // Replaces the CA key in the staging folder, or deletes it if the new key is null. Returns whether anything changed.
     private bool ReplaceKey(PrivateKey? key)
     {
         if (key is null)

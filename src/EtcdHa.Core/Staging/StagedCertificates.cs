@@ -11,21 +11,20 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     private readonly StagingFiles _files = folder.Files;
 
     /// <summary>
-    /// Issues the missing certificates, and copies the CA certificate next to them. All existing files are checked first. Nothing is
-    /// written if that check fails, or after cancellation. Keys are generated in parallel on the thread pool, never on the caller's thread.
-    /// Safe to call for several members concurrently.
+    /// Issues the member's missing certificates in the staging folder, and copies the CA certificate next to them. All existing files are
+    /// checked first. Nothing is written if that check fails, or after cancellation. Keys are generated in parallel on the thread pool,
+    /// never on the caller's thread. Safe to call for several members concurrently.
     /// </summary>
     /// <remarks>
     /// A key is written before its certificate. If the cmdlet is interrupted between the two writes, the next call issues the certificate
-    /// for the existing key (kubeadm stops with an error), so no key is lost or replaced unless requested. An interrupted replacement
-    /// leaves an old certificate next to a new key. The next call reports that mismatch and requires an explicit replacement.
+    /// for the existing key, whereas kubeadm would stop with an error. No key is lost or replaced unless requested. An interrupted
+    /// replacement leaves an old certificate next to a new key. The next call reports that mismatch and requires an explicit replacement.
     /// </remarks>
-    /// <returns>The set, with status Created if none of the four certificates existed, Unchanged if all were valid, and otherwise Updated.
-    /// Each certificate also has its own status.</returns>
+    /// <returns>The member's certificate set, with status Created if none of the four certificates existed, Unchanged if all were valid,
+    /// and otherwise Updated. Each certificate also has its own status.</returns>
     /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>: existing files do not match the topology, including three
-    /// cases that kubeadm overlooks: a missing key, a mismatched key, and different SANs. <c>CaKeyMissing</c>: a
-    /// certificate must be issued, but the CA key is not in the staging folder. <c>CaNotFound</c>, or the staged CA is
-    /// invalid.</exception>
+    /// cases that kubeadm overlooks: a missing key, a mismatched key, and different SANs. <c>CaKeyMissing</c>: a certificate must be
+    /// issued, but the CA key is not in the staging folder. <c>CaNotFound</c>, or the staged CA is invalid.</exception>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
     public Task<EtcdCertificateSet> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(replacement, KubeadmCertificates.LeafNames, cancellationToken), cancellationToken);
@@ -39,11 +38,11 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Lists the missing certificates that <see cref="EnsureAsync"/> would issue, and writes nothing. Throws the same errors as that
-    /// method, but accepts keys that were removed from the staging folder, because the hosts still have those keys.
+    /// Lists the missing certificates that <see cref="EnsureAsync"/> would issue, without writing anything. Throws the same errors as that
+    /// method, with one exception: a private key may be missing from the staging folder, because the host still has the key.
     /// </summary>
-    /// <returns>kubeadm's base names, in kubeadm's order. <see cref="KubeadmCertificates.CaName"/> comes first if the member has no copy of
-    /// the CA certificate.</returns>
+    /// <returns>The certificates' base names, such as <c>etcd/server</c>, in kubeadm's order. <see cref="KubeadmCertificates.CaName"/>
+    /// comes first if the member has no copy of the CA certificate.</returns>
     public IReadOnlyList<string> Missing()
     {
         if (!folder.HasCertificates)
@@ -78,8 +77,12 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     public bool AreValid
         => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Ca.ReadPair(now)).All(leaf => leaf.IsValid);
 
-    /// <summary>Returns the certificate set if all four certificates exist and are valid; null if any is missing.</summary>
-    /// <param name="imported">The certificates that were just imported. They keep their status; all others are Unchanged.</param>
+    /// <summary>
+    /// Returns the member's four certificates from the staging folder. Returns null if a certificate is missing, and throws if a
+    /// certificate is invalid.
+    /// </summary>
+    /// <param name="imported">The certificates that were just imported. They keep their status in the result. The other certificates get
+    /// the status Unchanged.</param>
     /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>, or the CA is missing or invalid.</exception>
     public EtcdCertificateSet? Find(IEnumerable<EtcdCertificate> imported)
     {

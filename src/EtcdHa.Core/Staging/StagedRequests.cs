@@ -78,8 +78,8 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             _files.Delete(certificatePath);
         }
 
-        // If the request reuses the existing private key, allow overwriting the key file, because the same key is saved in kubeadm's
-        // format.
+        // If the request reuses the existing private key, overwriting the key file is allowed: nothing is lost, because the same key is
+        // written again in kubeadm's format.
         bool keyKept = folder.ReadPublicKey(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);

@@ -20,7 +20,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     private readonly StagingFiles _files = folder.Files;
     private readonly (string Coming, string Leaving) _names = isRollback ? (Old, New) : (New, Old);
 
-    /// <summary>Base names of the two CAs' files.</summary>
+    /// <summary>The file names of the old CA and the new CA, without extensions.</summary>
     public static IReadOnlyList<string> Names { get; } = [Old, New];
 
     /// <summary>The CA that remains after the rotation.</summary>
@@ -53,7 +53,9 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>Whether the old CA has been replaced, and only its leftover files remain to be deleted.</summary>
+    /// <summary>
+    /// Whether a CA rotation has replaced the old CA, but the old CA's files have not been deleted from the staging folder yet.
+    /// </summary>
     public bool IsCleanupPending => CurrentPhase is null && CertificateDocument.TryRead(Certificate(Old), out _) is { } old
         && CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.Sha256 != old.Sha256;
 
@@ -88,7 +90,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         DateTimeOffset? end = CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.NotAfter;
         StagedCa.Pair current = folder.Ca.ReadPair(end < now ? end.Value : now);
 
-        // Files from an interrupted start of a rotation were never used, so they can be deleted.
+        // Delete the files of any earlier CA rotation that was interrupted during its setup. Those files were never used.
         DeleteFiles();
         Copy(folder.CaKeyPath, folder.CaPath(Old, ".key"));
         _files.WriteText(
@@ -107,8 +109,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     }
 
     /// <summary>
-    /// Sets the staged CA files, and the members' copies of the CA certificate, to their content for the given phase. Files that already
-    /// match are not changed.
+    /// Updates the CA files in the staging folder, including each member's copy of the CA certificate, for the given phase of the CA
+    /// rotation. Files that are already up to date are not changed.
     /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>: the old or the new CA is missing; nothing was
     /// written.</exception>
@@ -143,8 +145,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// <summary>Ends the rotation by deleting its files, including the key of the outgoing CA.</summary>
     public void DeleteFiles()
     {
-        // Delete the new CA certificate first: without it, no rotation is in progress and the rotation's keys are no longer used. Delete
-        // the old CA certificate last, because it shows that the cleanup is incomplete.
+        // Delete new-ca.crt first, because a CA rotation counts as in progress only while that file exists. Delete old-ca.crt last, because
+        // a leftover old-ca.crt tells the next command that this cleanup was interrupted.
         string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + Dropped, Old + ".crt"];
         foreach (string file in inOrder)
         {
@@ -154,8 +156,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
 
     private string Certificate(string name) => _files.ReadText(folder.CaPath(name, ".crt")) ?? "";
 
-    // Copies ca.key to old-ca.key or new-ca.key, whichever is missing and belongs to that key. An operator supplies a missing CA key as
-    // ca.key.
+    // An operator can supply a missing CA key by saving it as ca.key. This method finds out whether that key belongs to the old CA or the
+    // new CA, and copies it to old-ca.key or new-ca.key if that file is missing.
     private void AdoptCaKey()
     {
         if (folder.ReadPublicKey(folder.CaKeyPath) is not { } key)
@@ -172,7 +174,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    // Copies a CA key file. If the source file is missing because the key is stored externally, deletes the destination file.
+    // Copies a CA key file. If the source file does not exist because the key is kept outside the staging folder, this method deletes the
+    // destination file instead.
     private void Copy(string from, string to)
     {
         if (_files.Read(from) is not { } key)

@@ -13,7 +13,10 @@ namespace EtcdHa.Core.Staging;
 /// </summary>
 internal sealed class StagingFolder
 {
-    /// <summary>The base name prefix for a staged CA that <c>Import-EtcdCluster -Refresh</c> found to be no longer in use.</summary>
+    /// <summary>
+    /// The file name prefix of a retired CA. <c>Import-EtcdCluster -Refresh</c> retires the staging folder's CA if the cluster no longer
+    /// uses that CA.
+    /// </summary>
     public const string RetiredCa = "etcd/retired-ca-";
 
     private const string KubeadmConfigName = "kubeadmcfg.yaml";
@@ -51,7 +54,8 @@ internal sealed class StagingFolder
         .Where(name => name.StartsWith(RetiredCa, StringComparison.Ordinal)).Distinct();
 
     /// <summary>
-    /// Whether an etcd downgrade is in progress. The folder records this because the cluster does not report the members' previous version.
+    /// Whether an etcd downgrade is in progress. The staging folder records the downgrade, because the cluster does not report which etcd
+    /// version the members ran before.
     /// </summary>
     public bool IsDowngrading
     {
@@ -220,8 +224,8 @@ internal sealed class StagingFolder
     /// <summary>Deletes the files of a member that was renamed or removed. The caller holds the folder's lock.</summary>
     public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), [], []);
 
-    // Refuses to clean up /etc/kubernetes of a member or control plane host. Unlike a staging folder, that directory has leaf certificates
-    // in its top-level pki folder.
+    // Throws if the path is the /etc/kubernetes directory of a host instead of a staging folder, so that its files are not deleted. Unlike
+    // a staging folder, /etc/kubernetes has leaf certificates in its top-level pki folder.
     private void RefuseHostsFolder()
     {
         bool hasHostsFiles = Directory.Exists(Join(Path, "manifests"))

@@ -38,8 +38,8 @@ internal sealed class StagingLock : IDisposable
     {
         try
         {
-            // With DeleteOnClose, .NET deletes the file before it releases the lock, and reopens a file that was deleted before the lock
-            // was acquired. So no process can hold a lock on a deleted file.
+            // DeleteOnClose is safe for a lock file: no process can end up holding the lock of a deleted file. .NET deletes the file before
+            // it releases the lock. It also reopens the file if the file was deleted just before the lock was acquired.
             string path = Path.Combine(stagingPath, FileName);
             return new StagingLock(new StagingFiles(stagingPath).Open(path, FileShare.None, FileOptions.DeleteOnClose));
         }
@@ -65,7 +65,7 @@ internal sealed class StagingLock : IDisposable
         }
         catch (IOException)
         {
-            // Another process has started to use the folder.
+            // Keep the staging folder, because another process has started to use it.
         }
     }
 

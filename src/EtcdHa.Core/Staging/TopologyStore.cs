@@ -19,8 +19,9 @@ internal static class TopologyStore
         return MapPaths(topology, file => file.StartsWith('~') ? file : Path.GetFullPath(file, folder)) with { Path = path };
     }
 
-    // Returns the YAML to save at the given path. Paths inside the file's git repository (without a repository, inside the file's folder)
-    // are written as relative paths with slashes, so that the file works in a colleague's checkout on any operating system.
+    // Returns the YAML of a topology file that will be saved at the given path. A path in the topology is written as a relative path with
+    // forward slashes if it is inside the same git repository as the file. Without a repository, the file's folder is used instead. The
+    // file then works in a colleague's checkout on any operating system.
     private static string TextAt(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path)!;
@@ -36,7 +37,8 @@ internal static class TopologyStore
             && Path.GetPathRoot(file)!.Equals(Path.GetPathRoot(root), StringComparison.OrdinalIgnoreCase)
             && Relative(root, file).StartsWith("./", StringComparison.Ordinal);
 
-        // The leading "./" keeps a file named "none" or "~key" from being read as something else.
+        // Start a relative path with "./". Otherwise a file named "none" would be read as the keyword none, and "~key" as a home directory
+        // path.
         static string Relative(string from, string file)
         {
             string relative = Path.GetRelativePath(from, file).Replace(Path.DirectorySeparatorChar, '/');
@@ -90,7 +92,8 @@ internal static class TopologyStore
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
         EtcdTopology desired = change(old);
 
-        // If the minimal edit is not enough, a second attempt also rewrites values that differ only in notation.
+        // First edit only the values that changed. If that fails, also rewrite the values that the file writes in a different YAML notation
+        // than EtcdHa does.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "its YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
@@ -109,8 +112,8 @@ internal static class TopologyStore
             }
         }
 
-        // The writer omits kubeadmApiVersion if the value is the default for the Kubernetes version. If the file already sets the field,
-        // add the field anyway, so that an upgrade updates it.
+        // EtcdHa normally omits kubeadmApiVersion if it has the default value for the Kubernetes version. If the existing file sets this
+        // field, include it anyway, so that an upgrade updates its value.
         YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
             + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
@@ -158,7 +161,7 @@ internal static class TopologyStore
         }
     }
 
-    // An exported initial-cluster-token is treated as explicitly set, even if it was generated.
+    // Once a generated initial-cluster-token is written to a topology file, it counts as a token that the user specified.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

@@ -42,8 +42,8 @@ public sealed record EtcdBackup : ICompactJson
     public long Length => Snapshot.Length;
 
     /// <summary>
-    /// Whether the snapshot passed its integrity check, fewer than half of the members had different data, and the file size is unchanged.
-    /// <c>Test-EtcdSnapshot</c> verifies the file again.
+    /// Whether the backup is verified. This requires three things: the snapshot passed its integrity check, its data hash differed on fewer
+    /// than half of the members, and its file size has not changed. Use <c>Test-EtcdSnapshot</c> to verify the file again.
     /// </summary>
     public bool IsVerified
         => Snapshot.Integrity == EtcdSnapshotIntegrity.Verified && Snapshot.HashCheck != EtcdSnapshotHashCheck.Mismatch;

@@ -2,9 +2,9 @@ namespace EtcdHa;
 
 /// <summary>The status of the scheduled backups on one host.</summary>
 /// <param name="Member">The member on the host.</param>
-/// <param name="State">The state of the host. Never <see cref="EtcdBackupScheduleState.Stale"/>, because only the leader's host has new
-/// backups.</param>
-/// <param name="Reason">The message from the last run of the backup service; otherwise why the state is unknown or no backup was
+/// <param name="State">The backup state of the host. It is never <see cref="EtcdBackupScheduleState.Stale"/>: only the leader's host takes
+/// backups, so old backups on a single host are normal.</param>
+/// <param name="Reason">The message from the last run of the backup service, or an explanation of why the state is unknown or no backup was
 /// saved.</param>
 public sealed record EtcdBackupScheduleHost(EtcdMember Member, EtcdBackupScheduleState State, string Reason) : ICompactJson
 {

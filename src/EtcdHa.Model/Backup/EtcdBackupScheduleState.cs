@@ -12,7 +12,7 @@ public enum EtcdBackupScheduleState
     /// <summary>The last backup attempt on a host failed.</summary>
     Failing,
 
-    /// <summary>The newest backup is more than two intervals old, or no backup exists.</summary>
+    /// <summary>No backup exists, or the newest backup is older than twice the backup interval.</summary>
     Stale,
 
     /// <summary>A host has no running backup timer.</summary>

@@ -46,7 +46,10 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>The hash that <c>snapshot status</c> reports.</summary>
     public uint? StatusHash { get; init; }
 
-    /// <summary>The hash that <c>endpoint hashkv</c> reports for a member at the same revision and compact revision.</summary>
+    /// <summary>
+    /// The hash of the snapshot's data. <c>etcdctl endpoint hashkv</c> reports the same hash for a member that has the same revision and
+    /// compact revision.
+    /// </summary>
     public uint? DataHash { get; init; }
 
     /// <summary>The index of the last Raft log entry that the snapshot includes.</summary>

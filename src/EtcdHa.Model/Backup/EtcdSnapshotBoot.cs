@@ -5,7 +5,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdSnapshotBoot : ICompactJson
 {
-    /// <summary>The member whose host and etcd binary were used.</summary>
+    /// <summary>The member whose host and etcd binary were used for the test restore.</summary>
     public required string Member { get; init; }
 
     /// <summary>The version of the etcd binary, such as <c>3.5.30</c>.</summary>
@@ -20,10 +20,12 @@ public sealed record EtcdSnapshotBoot : ICompactJson
     /// <summary>The hash of all data in the temporary etcd, as <c>endpoint hashkv</c> reports it.</summary>
     public required uint DataHash { get; init; }
 
-    /// <summary>Whether the revision, key count and hash match the values read from the snapshot file.</summary>
+    /// <summary>
+    /// Whether the etcd that was started from the snapshot reported the same revision, key count and hash as the snapshot file.
+    /// </summary>
     public required bool HasSameData { get; init; }
 
-    /// <summary>How long the test took, including the upload of the snapshot.</summary>
+    /// <summary>How long the test restore took, including the upload of the snapshot.</summary>
     public required TimeSpan Duration { get; init; }
 
     /// <summary>Returns <c>Served</c> if the temporary etcd served the same data as the file, otherwise <c>Different</c>.</summary>

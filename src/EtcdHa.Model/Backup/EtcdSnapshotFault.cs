@@ -33,7 +33,7 @@ public enum EtcdSnapshotFault
     /// <summary>A page is not the expected page or type, or its contents exceed its size.</summary>
     PageMalformed,
 
-    /// <summary>Keys are out of order, so lookups would miss some of them.</summary>
+    /// <summary>The keys in the snapshot's database are out of order, so lookups would miss some of them.</summary>
     KeysUnordered,
 
     /// <summary>The file is a bbolt database, but not an etcd database.</summary>

@@ -3,18 +3,22 @@ namespace EtcdHa;
 /// <summary>The result of comparing a snapshot's data hash with the members of a running cluster.</summary>
 public enum EtcdSnapshotHashCheck
 {
-    /// <summary>The comparison was not requested.</summary>
+    /// <summary>The snapshot was not compared with the cluster, because no comparison was requested.</summary>
     NotChecked,
 
     /// <summary>More than half of the members that responded have the same hash as the snapshot.</summary>
     Match,
 
     /// <summary>
-    /// At least half of the members that responded have a different hash. The snapshot is from another cluster or from a corrupt member.
+    /// At least half of the members that responded report a data hash that differs from the snapshot's hash. The snapshot is from another
+    /// cluster or from a corrupt member.
     /// </summary>
     Mismatch,
 
-    /// <summary>The members have already compacted the revision to compare. This does not indicate a problem with the snapshot.</summary>
+    /// <summary>
+    /// The snapshot could not be compared, because the members have already compacted its revision. This does not indicate a problem with
+    /// the snapshot.
+    /// </summary>
     Compacted,
 
     /// <summary>No member responded.</summary>

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>A phase of a CA rotation.</summary>
 public enum EtcdCaRotationPhase
 {
-    /// <summary>All remaining phases.</summary>
+    /// <summary>All remaining phases of the CA rotation.</summary>
     All,
 
     /// <summary>Every member trusts both the old CA and the new CA.</summary>

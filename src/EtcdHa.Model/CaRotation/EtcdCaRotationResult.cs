@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The changes that one phase of a CA rotation made to a member, and the results of verifying them.</summary>
 public sealed record EtcdCaRotationResult : EtcdHostResult
 {
-    /// <summary>The phase of the rotation.</summary>
+    /// <summary>The phase of the CA rotation that made these changes.</summary>
     public required EtcdCaRotationPhase Phase { get; init; }
 
     /// <summary>The test connections that show which CA each port of the member now accepts.</summary>
@@ -17,7 +17,8 @@ public sealed record EtcdCaProbe : ICompactJson
     public required string Url { get; init; }
 
     /// <summary>
-    /// Whether the client certificate was issued by the CA that the rotation keeps, rather than by the CA that it removes.
+    /// Whether the test's client certificate was issued by the CA that remains after the rotation. False if it was issued by the CA that is
+    /// being removed.
     /// </summary>
     public required bool IsTargetCa { get; init; }
 

@@ -24,7 +24,7 @@ public sealed record EtcdCertificateRequest : EtcdMemberResult
     /// <summary>The requested extended key usages: <c>serverAuth</c>, <c>clientAuth</c>.</summary>
     public IReadOnlyList<string> ExtendedKeyUsage { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>Key algorithm.</summary>
+    /// <summary>The algorithm of the key.</summary>
     public required EtcdKeyAlgorithm KeyAlgorithm { get; init; }
 
     /// <summary>Whether the request was created now or was already up to date.</summary>

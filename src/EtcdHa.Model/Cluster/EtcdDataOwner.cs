@@ -10,8 +10,8 @@ public enum EtcdDataOwner
     ThisMember,
 
     /// <summary>
-    /// The data belongs to this cluster, but the member ID is not this member's bootstrap ID. Either the member was added later, or the
-    /// data belongs to another member.
+    /// The data belongs to this cluster, but its member ID differs from the ID computed from the topology. Either this member joined after
+    /// the cluster was bootstrapped, or the data belongs to another member.
     /// </summary>
     ThisCluster,
 

@@ -69,10 +69,10 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// <summary>The leader's member ID in hex; null if there is no leader or the member did not respond.</summary>
     public string? LeaderId { get; init; }
 
-    /// <summary>Raft term.</summary>
+    /// <summary>The member's current Raft term.</summary>
     public ulong? RaftTerm { get; init; }
 
-    /// <summary>Raft index.</summary>
+    /// <summary>The member's current Raft index.</summary>
     public ulong? RaftIndex { get; init; }
 
     /// <summary>

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The reason why the quorum guard allows or denies an action.</summary>
 public enum EtcdQuorumReason
 {
-    /// <summary>Enough other members are healthy.</summary>
+    /// <summary>The action is allowed, because enough other members are healthy to keep the quorum.</summary>
     EnoughHealthyMembers,
 
     /// <summary>etcd is not running on any host, so the action disrupts nothing.</summary>

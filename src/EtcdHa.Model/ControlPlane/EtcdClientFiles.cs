@@ -30,7 +30,7 @@ public sealed record EtcdClientFiles : ICompactJson
     /// <summary>When the client certificate expires.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>The combined result of all <see cref="Steps"/>.</summary>
+    /// <summary>The overall change that copying the client files made on the host, combined from all <see cref="Steps"/>.</summary>
     public required EtcdChange Status { get; init; }
 
     /// <summary>The individual actions on the host, such as writing a file, in the order in which they ran.</summary>

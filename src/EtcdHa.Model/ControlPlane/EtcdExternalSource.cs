@@ -6,7 +6,7 @@ public enum EtcdExternalSource
     /// <summary>The static pod manifest of the API server.</summary>
     Manifest,
 
-    /// <summary>A running API server that was started with different endpoints than its manifest now has.</summary>
+    /// <summary>The command line of a running API server, if its etcd endpoints differ from the endpoints in its manifest.</summary>
     Process,
 
     /// <summary>

@@ -9,7 +9,7 @@ public enum EtcdExternalState
     /// <summary>The client URL of a member is missing from the configuration.</summary>
     Missing,
 
-    /// <summary>The endpoint has a member's host but not its client port.</summary>
+    /// <summary>The endpoint points to a member's host, but its port is not that member's client port.</summary>
     WrongPort,
 
     /// <summary>The endpoint points to a member but does not use TLS.</summary>

@@ -3,10 +3,10 @@ namespace EtcdHa;
 /// <summary>One phase of an <see cref="EtcdOperation"/>.</summary>
 public sealed record EtcdPhase : ICompactJson
 {
-    /// <summary>A stable name, such as <c>swap-data</c>. It is unique within the operation.</summary>
+    /// <summary>The fixed name of this part of the operation, such as <c>swap-data</c>. The name is unique within the operation.</summary>
     public required string Id { get; init; }
 
-    /// <summary>What the phase does, as one instruction.</summary>
+    /// <summary>A one-sentence description of what this part of the operation does.</summary>
     public required string Description { get; init; }
 
     /// <summary>The changes that were planned. Empty for a phase that only verifies.</summary>

@@ -9,13 +9,15 @@ public sealed record EtcdPlanState : ICompactJson
     /// </summary>
     public string? Sha256 { get; init; }
 
-    /// <summary>Owner and group, <c>root:root</c>; null for a unit and on the workstation.</summary>
+    /// <summary>
+    /// The owner and group of the path, such as <c>root:root</c>. Null for a systemd unit and for a path on the workstation.
+    /// </summary>
     public string? Owner { get; init; }
 
     /// <summary>Mode in octal, <c>0600</c>; null for a unit and on the workstation.</summary>
     public string? Mode { get; init; }
 
-    /// <summary>A unit's state, <c>active (running)</c>; null for paths.</summary>
+    /// <summary>The state of a systemd unit, such as <c>active (running)</c>. Null for a file or directory.</summary>
     public string? Unit { get; init; }
 
     /// <summary>Returns the known properties in one line, such as <c>root:root 0600 sha256 1f2e3d4c5b6a</c>.</summary>

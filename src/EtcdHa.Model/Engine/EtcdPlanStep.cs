@@ -21,7 +21,10 @@ public sealed record EtcdPlanStep : ICompactJson
     /// <summary>The path or systemd unit that the step changes.</summary>
     public required string Target { get; init; }
 
-    /// <summary><see cref="EtcdChange.Created"/>, <see cref="EtcdChange.Updated"/> or <see cref="EtcdChange.Restarted"/>.</summary>
+    /// <summary>
+    /// The kind of change that the step makes: <see cref="EtcdChange.Created"/>, <see cref="EtcdChange.Updated"/> or
+    /// <see cref="EtcdChange.Restarted"/>.
+    /// </summary>
     public required EtcdChange Change { get; init; }
 
     /// <summary>Why the change is needed, such as <c>absent</c> or <c>content differs</c>.</summary>

@@ -12,7 +12,7 @@ public enum EtcdRunOutcome
     /// <summary>Every step completed, and all requested checks passed.</summary>
     Completed,
 
-    /// <summary>Only some hosts were completed. Running the command again continues with the remaining hosts.</summary>
+    /// <summary>The command finished its work on only some hosts. Running the command again continues with the remaining hosts.</summary>
     Partial,
 
     /// <summary>The command failed. The phases or steps in its result show what was changed.</summary>

@@ -19,8 +19,8 @@ public enum EtcdDifferenceKind
     Key,
 
     /// <summary>
-    /// A file that the kubeadm guide does not list is in the certificates directory or the manifest folder. The kubelet runs the files in
-    /// the manifest folder.
+    /// The certificates directory or the manifest folder contains a file that the kubeadm HA etcd guide does not list. The kubelet runs
+    /// every file in the manifest folder.
     /// </summary>
     UnexpectedFile,
 
@@ -30,18 +30,22 @@ public enum EtcdDifferenceKind
     /// <summary>An etcd flag in the static pod manifest differs.</summary>
     ManifestFlag,
 
-    /// <summary>Another part of the static pod manifest differs.</summary>
+    /// <summary>The static pod manifest differs from the topology in something other than the etcd flags and the image.</summary>
     Manifest,
 
-    /// <summary>The manifest has a different image, or the same tag has a different digest than on the other hosts.</summary>
+    /// <summary>
+    /// The manifest has a different image than the topology, or the image has a different digest than on the other hosts.
+    /// </summary>
     Image,
 
     /// <summary>etcd is not running, or is running with different flags than the topology specifies.</summary>
     Process,
 
-    /// <summary>The running cluster has different members, names, peer URLs or IDs, or a member does not respond.</summary>
+    /// <summary>
+    /// The members, names, peer URLs or IDs of the running cluster differ from the topology, or a member does not respond.
+    /// </summary>
     Membership,
 
-    /// <summary>The backup timer or its script: missing, stopped, or different from the topology's schedule.</summary>
+    /// <summary>The backup timer or its script is missing, is stopped, or differs from the topology's backup schedule.</summary>
     BackupSchedule,
 }

@@ -1,6 +1,8 @@
 namespace EtcdHa;
 
-/// <summary>The result of checking a file or directory on a host against the file lists in the kubeadm guide.</summary>
+/// <summary>
+/// The result of checking one file or directory on a host. The kubeadm HA etcd guide lists the files that each host should have.
+/// </summary>
 public sealed record EtcdFileCheck : EtcdMemberResult
 {
     /// <summary>The SSH target the check used.</summary>
@@ -9,7 +11,7 @@ public sealed record EtcdFileCheck : EtcdMemberResult
     /// <summary>The path on the host.</summary>
     public required string Path { get; init; }
 
-    /// <summary>Whether the kubeadm guide lists the file. False for a file that should not be on the host.</summary>
+    /// <summary>Whether the host should have this file, according to the kubeadm HA etcd guide.</summary>
     public required bool IsExpected { get; init; }
 
     /// <summary>Whether the file passed all checks.</summary>

@@ -7,7 +7,8 @@ public sealed record EtcdKubeletService : EtcdHostResult
     public required string DropInPath { get; init; }
 
     /// <summary>
-    /// The KubeletConfiguration file that the drop-in points to; null if the kubelet is configured with command-line flags only.
+    /// The KubeletConfiguration file that the kubelet's systemd drop-in points to; null if the kubelet is configured with command-line
+    /// flags only.
     /// </summary>
     public required string? ConfigPath { get; init; }
 
@@ -20,7 +21,7 @@ public sealed record EtcdKubeletService : EtcdHostResult
     /// <summary>The kubelet configuration format on the host: command-line flags or a KubeletConfiguration file.</summary>
     public EtcdKubeletGeneration Generation { get; init; }
 
-    /// <summary>The container runtime that listens on the endpoint; null if none was found.</summary>
+    /// <summary>The container runtime that listens on <see cref="ContainerRuntimeEndpoint"/>; null if none was found.</summary>
     public EtcdContainerRuntime? ContainerRuntime { get; init; }
 
     /// <summary>

@@ -8,6 +8,8 @@ public enum EtcdManifestGenerator
     /// </summary>
     Native,
 
-    /// <summary><c>kubeadm init phase etcd local</c>, run on the host with the copied configuration.</summary>
+    /// <summary>
+    /// kubeadm generates the manifest on the host, by running <c>kubeadm init phase etcd local</c> with the member's kubeadmcfg.yaml.
+    /// </summary>
     Kubeadm,
 }

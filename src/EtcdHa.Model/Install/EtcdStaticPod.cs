@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The etcd static pod manifest of one member on its host.</summary>
 public sealed record EtcdStaticPod : EtcdHostResult
 {
-    /// <summary>The manifest on the host.</summary>
+    /// <summary>The path of the etcd static pod manifest on the host.</summary>
     public required string Path { get; init; }
 
     /// <summary>The image in the manifest.</summary>

@@ -6,7 +6,10 @@ public sealed record EtcdMeasurement : EtcdMemberResult
     /// <summary>What was measured.</summary>
     public required EtcdMetric Metric { get; init; }
 
-    /// <summary>For a round-trip time, the name of the other member, or its ID if that member was not measured. Otherwise empty.</summary>
+    /// <summary>
+    /// The peer that a round-trip time was measured to; empty for other metrics. The value is the peer's name, or its member ID if the
+    /// peer's own metrics were not read.
+    /// </summary>
     public string Peer { get; init; } = "";
 
     /// <summary>The value, in <see cref="Unit"/>.</summary>

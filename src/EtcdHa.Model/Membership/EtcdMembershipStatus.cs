@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The kind of membership change that was made to a member.</summary>
 public enum EtcdMembershipStatus
 {
-    /// <summary>The member was added. It has the cluster's data and votes.</summary>
+    /// <summary>The member was added to the cluster. It has received the cluster's data and is a voting member.</summary>
     Joined,
 
     /// <summary>The member was removed from the cluster and uninstalled from its host.</summary>

@@ -87,8 +87,6 @@ public enum EtcdHostCheckKind
     /// <summary>The manifest folder has no other files. The kubelet runs every manifest in the folder.</summary>
     ManifestFolder,
 
-    /// <summary>
-    /// Not a check: a single result that replaces all checks that passed on a host. Its Value is the number of those checks.
-    /// </summary>
+    /// <summary>A summary row that stands for all checks that passed on a host. The row's Value is the number of passed checks.</summary>
     Summary,
 }

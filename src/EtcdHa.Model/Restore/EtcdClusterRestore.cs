@@ -21,16 +21,21 @@ public sealed record EtcdClusterRestore : ICompactJson
     /// <summary>The index of the last restored entry of the old cluster's Raft log.</summary>
     public ulong? RestoredIndex { get; init; }
 
-    /// <summary>The Raft term of the entry at <see cref="RestoredIndex"/>; null for etcd 3.4, or if unknown.</summary>
+    /// <summary>
+    /// The Raft term of the last restored Raft log entry (see <see cref="RestoredIndex"/>). Null for etcd 3.4, or if the term is unknown.
+    /// </summary>
     public ulong? RestoredTerm { get; init; }
 
     /// <summary>
-    /// The latest revision in the source or on any host before the restore. Revisions after RestoredRevision exist only in the data that
-    /// was moved aside. Lost hosts may have had later revisions.
+    /// The highest etcd revision that was found before the restore, in the restored snapshot or data or on any host. Revisions after
+    /// RestoredRevision exist only in the old data directories that the restore moved aside. Hosts that are lost may have had even higher
+    /// revisions.
     /// </summary>
     public long NewestKnownRevision { get; init; }
 
-    /// <summary>The current revision. The restore bumps the revision so that clients never see it decrease.</summary>
+    /// <summary>
+    /// The etcd revision of the cluster after the restore. The restore raises the revision, so that clients never see it decrease.
+    /// </summary>
     public required long Revision { get; init; }
 
     /// <summary>The number of voting members.</summary>
@@ -39,7 +44,7 @@ public sealed record EtcdClusterRestore : ICompactJson
     /// <summary>The number of healthy voting members.</summary>
     public required int Serving { get; init; }
 
-    /// <summary>The time from the first inspection to the final verification.</summary>
+    /// <summary>The duration of the restore, from the first inspection of the hosts to the final verification.</summary>
     public required TimeSpan Duration { get; init; }
 
     /// <summary>Returns the cluster name and the source.</summary>

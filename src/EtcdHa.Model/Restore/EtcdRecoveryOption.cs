@@ -3,10 +3,16 @@ namespace EtcdHa;
 /// <summary>One option for recovering a cluster, with the data loss that it causes.</summary>
 public sealed record EtcdRecoveryOption : ICompactJson
 {
-    /// <summary>The position in the list of options, starting at 1. Null if the member's data or the snapshot cannot be used.</summary>
+    /// <summary>
+    /// The number of this recovery option, starting at 1. Null if the option is unavailable because its member data or snapshot is
+    /// unusable.
+    /// </summary>
     public int? Number { get; init; }
 
-    /// <summary>What to do, as an instruction. Empty if the member's data or the snapshot cannot be used.</summary>
+    /// <summary>
+    /// An instruction that describes this recovery option. Empty if the option is unavailable because its member data or snapshot is
+    /// unusable.
+    /// </summary>
     public string Description { get; init; } = "";
 
     /// <summary>The topology of the cluster.</summary>
@@ -18,16 +24,18 @@ public sealed record EtcdRecoveryOption : ICompactJson
     /// <summary>The data source: member names or the path of a snapshot.</summary>
     public required string Source { get; init; }
 
-    /// <summary>A description of the data that the source has.</summary>
+    /// <summary>A description of the data that this option can recover.</summary>
     public required string AvailableData { get; init; }
 
     /// <summary>A description of the data that this option loses; empty if no data is lost.</summary>
     public string DataLoss { get; init; } = "";
 
-    /// <summary>The latest revision in the source; null if its database cannot be read.</summary>
+    /// <summary>
+    /// The latest etcd revision in the member data or snapshot that this option recovers from; null if that database cannot be read.
+    /// </summary>
     public long? Revision { get; init; }
 
-    /// <summary>The index of the last Raft log entry in the source's database.</summary>
+    /// <summary>The index of the last Raft log entry in the member data or snapshot that this option recovers from.</summary>
     public ulong? Index { get; init; }
 
     /// <summary>The Raft term of the entry at <see cref="Index"/>; null if unknown, and for etcd 3.4, which does not store it.</summary>
@@ -45,6 +53,6 @@ public sealed record EtcdRecoveryOption : ICompactJson
     /// <summary>The command that performs the recovery; empty if there is none.</summary>
     public string Command { get; init; } = "";
 
-    /// <summary>Returns the method and the source.</summary>
+    /// <summary>Returns the recovery method and its data source (member names or a snapshot path).</summary>
     public override string ToString() => $"{Method}: {Source}";
 }

@@ -9,6 +9,6 @@ public enum EtcdHostKeyPolicy
     /// <summary>An unknown host's key is added to known_hosts, and a changed key is rejected (OpenSSH: <c>accept-new</c>).</summary>
     AcceptNew,
 
-    /// <summary>Only the key with the fingerprint given is accepted; known_hosts is not read.</summary>
+    /// <summary>Only the host key with the configured fingerprint is accepted. known_hosts is not read.</summary>
     Pinned,
 }

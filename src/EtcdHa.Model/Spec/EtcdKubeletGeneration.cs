@@ -1,29 +1,36 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The style of kubelet configuration for running static pods. Each value follows the kubeadm guide of a Kubernetes version.
+/// The format of the configuration with which the kubelet runs static pods. Each format follows one version of the kubeadm HA etcd guide.
 /// </summary>
 public enum EtcdKubeletGeneration
 {
     /// <summary>
-    /// Selects the configuration format from the kubelet version on the host. Cmdlet output shows the selected format, never Auto.
+    /// Selects the kubelet configuration format that suits the kubelet version on the host. Cmdlet output shows the selected format instead
+    /// of Auto.
     /// </summary>
     Auto,
 
     /// <summary>
-    /// The kubeadm guide for Kubernetes 1.13: flags, including <c>--allow-privileged</c>, which was removed in kubelet 1.15.
+    /// Configures the kubelet with command-line flags, as in the kubeadm HA etcd guide for Kubernetes 1.13. The flags include
+    /// <c>--allow-privileged</c>, which was removed in kubelet 1.15.
     /// </summary>
     Flags113,
 
-    /// <summary>The kubeadm guide for Kubernetes 1.15: flags, including <c>--cgroup-driver</c>.</summary>
+    /// <summary>
+    /// Configures the kubelet with command-line flags, as in the kubeadm HA etcd guide for Kubernetes 1.15. The flags include
+    /// <c>--cgroup-driver</c>.
+    /// </summary>
     Flags115,
 
     /// <summary>
-    /// The kubeadm guide for Kubernetes 1.23: flags, including the runtime endpoint and <c>--container-runtime=remote</c>, which was
-    /// removed in kubelet 1.27.
+    /// Configures the kubelet with command-line flags, as in the kubeadm HA etcd guide for Kubernetes 1.23. The flags include the container
+    /// runtime endpoint and <c>--container-runtime=remote</c>. The latter was removed in kubelet 1.27.
     /// </summary>
     Flags123,
 
-    /// <summary>The kubeadm guide for Kubernetes 1.27 and later: a KubeletConfiguration file.</summary>
+    /// <summary>
+    /// Configures the kubelet with a KubeletConfiguration file, as in the kubeadm HA etcd guide for Kubernetes 1.27 and later.
+    /// </summary>
     ConfigFile,
 }

@@ -12,7 +12,7 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>kubeadm's default data directory.</summary>
     public const string DefaultDataDirectory = "/var/lib/etcd";
 
-    /// <summary>The static pod manifest folder that the kubeadm guide configures for the kubelet.</summary>
+    /// <summary>The static pod manifest folder that the kubeadm HA etcd guide configures for the kubelet.</summary>
     public const string DefaultManifestDirectory = "/etc/kubernetes/manifests";
 
     /// <summary>kubeadm's default image repository since 1.25.</summary>
@@ -29,7 +29,7 @@ public sealed record EtcdTopology : ICompactJson
     /// </summary>
     public string? Path { get; init; }
 
-    /// <summary>The members, in the order of <c>initial-cluster</c>. The first member is HOST0 in the kubeadm guide.</summary>
+    /// <summary>The members, in the order of <c>initial-cluster</c>. The first member is HOST0 in the kubeadm HA etcd guide.</summary>
     public required IReadOnlyList<EtcdMember> Members { get; init => field = IndexedList.Of(value); }
 
     /// <summary>
@@ -49,10 +49,10 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>The etcd image tag, used exactly as given. Null selects kubeadm's default tag for the Kubernetes version.</summary>
     public string? ImageTag { get; init; }
 
-    /// <summary>etcd's data directory on the hosts, absolute.</summary>
+    /// <summary>The absolute path of etcd's data directory on the hosts.</summary>
     public string DataDirectory { get; init; } = DefaultDataDirectory;
 
-    /// <summary>Certificates directory on the hosts, absolute.</summary>
+    /// <summary>The absolute path of the certificates directory on the hosts.</summary>
     public string CertificatesDirectory { get; init; } = DefaultCertificatesDirectory;
 
     /// <summary>The default client port of the members.</summary>
@@ -91,7 +91,7 @@ public sealed record EtcdTopology : ICompactJson
     /// </summary>
     public TimeSpan HealthCheckTimeout { get; init; } = TimeSpan.FromMinutes(4);
 
-    /// <summary>Extra etcd arguments, added after the arguments from the kubeadm guide. Duplicates are kept.</summary>
+    /// <summary>Extra etcd arguments, added after the arguments from the kubeadm HA etcd guide. Duplicates are kept.</summary>
     public IReadOnlyList<EtcdNameValue> ExtraArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdNameValue>();
 
     /// <summary>Extra environment variables of the etcd container.</summary>
@@ -105,9 +105,9 @@ public sealed record EtcdTopology : ICompactJson
     public IReadOnlyList<string> PeerCertSans { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>
-    /// The <c>initial-cluster-token</c>, or null to omit it as the kubeadm guide does. By default, each installation gets a unique token.
-    /// Two installations with the same addresses and token have the same member and cluster IDs, so a stale data directory could join the
-    /// new cluster.
+    /// The <c>initial-cluster-token</c>, or null to omit it as the kubeadm HA etcd guide does. By default, each installation gets a unique
+    /// token. Two installations with the same addresses and token have the same member and cluster IDs, so a stale data directory could
+    /// join the new cluster.
     /// </summary>
     public string? InitialClusterToken { get; init; }
 
@@ -127,14 +127,18 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>The default SSH settings for members whose SSH target does not override them.</summary>
     public EtcdSshSettings Ssh { get; init; } = new();
 
-    /// <summary>The control plane hosts, whose API servers use this cluster. <c>Copy-EtcdClientFiles</c> adds the hosts that it copies to.
-    /// Null: the hosts that the staging folder has recorded, if any.</summary>
+    /// <summary>
+    /// The control plane hosts, whose API servers use this cluster. <c>Copy-EtcdClientFiles</c> adds each host that it copies files to. If
+    /// null, the hosts recorded in the staging folder are used, if there are any.
+    /// </summary>
     public IReadOnlyList<EtcdSshTarget>? ControlPlane { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>Certificates directory on the control plane hosts, absolute.</summary>
+    /// <summary>The absolute path of the certificates directory on the control plane hosts.</summary>
     public string ControlPlaneCertificatesDirectory { get; init; } = DefaultCertificatesDirectory;
 
-    /// <summary>The schedule of the backups that the hosts take. Null: the schedule that the staging folder has recorded, if any.</summary>
+    /// <summary>
+    /// The schedule on which the hosts take backups. If null, the schedule recorded in the staging folder is used, if there is one.
+    /// </summary>
     public EtcdBackupScheduleSettings? BackupSchedule { get; init; }
 
     /// <summary>Returns whether <see cref="CaKeyHost"/> names the member.</summary>

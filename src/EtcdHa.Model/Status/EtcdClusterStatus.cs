@@ -39,7 +39,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The size in bytes of the database that is closest to its quota; null if no member reported a size.</summary>
     public long? DbSize { get; init; }
 
-    /// <summary>The quota in bytes of the database that <see cref="DbSize"/> refers to.</summary>
+    /// <summary>The storage quota, in bytes, of the member whose database size is shown in <see cref="DbSize"/>.</summary>
     public long? DbSizeQuota { get; init; }
 
     /// <summary>The number of Raft entries that the slowest member has not applied yet; null if unknown.</summary>

@@ -3,12 +3,12 @@ namespace EtcdHa;
 /// <summary>The format of a V3 health report, equivalent to etcdctl's <c>--write-out</c>.</summary>
 public enum EtcdHealthOutput
 {
-    /// <summary>One sentence per endpoint.</summary>
+    /// <summary>The health report has one sentence per endpoint.</summary>
     Simple,
 
-    /// <summary>One line of JSON.</summary>
+    /// <summary>The health report is one line of JSON.</summary>
     Json,
 
-    /// <summary>A table with ASCII borders.</summary>
+    /// <summary>The health report is a table with ASCII borders.</summary>
     Table,
 }

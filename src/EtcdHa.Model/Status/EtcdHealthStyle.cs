@@ -4,8 +4,8 @@ namespace EtcdHa;
 public enum EtcdHealthStyle
 {
     /// <summary>
-    /// <c>ETCDCTL_API=2 etcdctl cluster-health</c>, which the kubeadm guide used up to Kubernetes 1.13: one line per member, then one line
-    /// for the cluster.
+    /// <c>ETCDCTL_API=2 etcdctl cluster-health</c>, which the kubeadm HA etcd guide used up to Kubernetes 1.13: one line per member, then
+    /// one line for the cluster.
     /// </summary>
     V2,
 

@@ -18,7 +18,9 @@ public enum EtcdMemberState
     /// <summary>The join is incomplete: the member is in the member list, but its host is not configured to start it.</summary>
     NotStarted,
 
-    /// <summary>The join is incomplete: the host tries to start the member, but the member has never come up.</summary>
+    /// <summary>
+    /// The member has not finished joining the cluster: its host tries to start etcd, but etcd has never started successfully.
+    /// </summary>
     JoinFailed,
 
     /// <summary>The member has its data but is unhealthy.</summary>

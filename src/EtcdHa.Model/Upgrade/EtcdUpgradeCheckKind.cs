@@ -3,7 +3,10 @@ namespace EtcdHa;
 /// <summary>The checks that run before an etcd upgrade.</summary>
 public enum EtcdUpgradeCheckKind
 {
-    /// <summary>The upgrade path: one etcd minor version at a time, including the patch versions that etcd requires first.</summary>
+    /// <summary>
+    /// Reports the etcd versions that the upgrade passes through: one minor version at a time, plus any patch releases that etcd requires
+    /// first.
+    /// </summary>
     UpgradePath,
 
     /// <summary>Whether all members are healthy and agree with each other, and no alarm is active.</summary>
@@ -24,9 +27,9 @@ public enum EtcdUpgradeCheckKind
     /// <summary>Whether the hosts have enough free disk space.</summary>
     DiskSpace,
 
-    /// <summary>The etcd maintainers' advisories for the new version.</summary>
+    /// <summary>Reports any advisories that the etcd maintainers have published for the new etcd version.</summary>
     Advisory,
 
-    /// <summary>How long a rollback remains possible.</summary>
+    /// <summary>Reports up to which point the upgrade can still be rolled back.</summary>
     Rollback,
 }

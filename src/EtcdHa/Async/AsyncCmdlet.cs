@@ -27,7 +27,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Cancels the work without waiting. PowerShell calls this method on another thread after Ctrl+C.</summary>
     protected override void StopProcessing()
     {
-        // Mark the command as stopped first. Otherwise the cancelled work would be reported as a failure.
+        // Mark the cmdlet as stopped before cancelling its asynchronous code. Otherwise the cancellation would be reported as a failure.
         _stop.Cancel();
 
         // Cancel asynchronously, so that a hanging cancellation callback cannot block Ctrl+C.
@@ -41,7 +41,7 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Cancels the work's token; may be called more than once.</summary>
+    /// <summary>Cancels the cmdlet's asynchronous code. This method may be called more than once.</summary>
     protected virtual void Dispose(bool disposing) => _ = _work.CancelAsync();
 
     /// <summary>Runs before the first input object, on the thread pool. Call PowerShell only through <paramref name="pipeline"/>.</summary>

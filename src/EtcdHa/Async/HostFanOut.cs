@@ -11,7 +11,7 @@ internal static class HostFanOut
     /// <summary>The default value of -ThrottleLimit.</summary>
     public const int DefaultThrottleLimit = 16;
 
-    /// <summary>Runs the work for every item and waits until all items are done.</summary>
+    /// <summary>Calls <paramref name="work"/> for all items in parallel, and waits until every call has finished.</summary>
     public static async Task RunAsync<T>(
         IPipeline pipeline,
         string activity,
@@ -41,7 +41,8 @@ internal static class HostFanOut
                 }
                 catch (Exception e) when (!cancellationToken.IsCancellationRequested)
                 {
-                    // A cancellation that the user did not request comes from an internal timeout. Report it as an error of this host.
+                    // If the user did not cancel the command, the cancellation came from an internal timeout. Report that timeout as an
+                    // error for this host.
                     bool isTimeout = e is OperationCanceledException && !token.IsCancellationRequested;
                     Exception error = isTimeout ? new TimeoutException(e.Message, e) : e;
                     if (error is not OperationCanceledException)

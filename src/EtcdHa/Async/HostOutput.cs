@@ -6,7 +6,7 @@ namespace EtcdHa.Async;
 /// <param name="write">Writes an output object, either immediately or after the output of the preceding hosts.</param>
 internal sealed class HostOutput(IPipeline pipeline, IProgress<string> progress, Action<object> write)
 {
-    /// <summary>The log. Verbose messages also update the progress text.</summary>
+    /// <summary>The log for this host. Each verbose message is also shown as the host's progress text.</summary>
     public OperationLog Log { get; } = new(
         text =>
         {

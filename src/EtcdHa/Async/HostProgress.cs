@@ -9,7 +9,8 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
 {
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    // An arbitrary ID that other commands are unlikely to use. Child activities use the IDs that follow it.
+    // The ID of the overall progress bar, chosen arbitrarily so that other commands are unlikely to use it. The hosts' progress bars use
+    // the IDs that follow.
     private const int ParentId = 0x45544344;
 
     private readonly object _lock = new();
@@ -17,7 +18,7 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
     private int _done;
     private string? _doing;
 
-    /// <summary>Starts the activity of a host. Dispose the result to complete it.</summary>
+    /// <summary>Starts the progress bar of one host. Dispose the returned object to complete the progress bar.</summary>
     public Child Start(string host)
     {
         lock (_lock)
@@ -50,7 +51,8 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
         }
     }
 
-    // More hosts can start than expected: removing one member also inspects the other hosts.
+    // Writes the overall progress bar. More hosts than expected can start, so the total may grow. For example, removing one member also
+    // inspects the other hosts.
     private void WriteParent()
     {
         int all = Math.Max(count, _started);

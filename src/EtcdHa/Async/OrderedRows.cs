@@ -1,8 +1,8 @@
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Writes the output objects of hosts that are processed in parallel in the order of the hosts, so that the order is the same every time. A
-/// host's objects are written as soon as all preceding hosts are done.
+/// Buffers the output of hosts that are processed in parallel, and writes it in host order, so that the order is the same every time. A
+/// host's output is written as soon as all preceding hosts are done.
 /// </summary>
 internal sealed class OrderedRows(IPipeline pipeline, int hosts)
 {

@@ -7,36 +7,45 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Async;
 
-/// <summary>Runs asynchronous work on the thread pool while the pipeline thread carries out, in order, every PowerShell call the work
-/// makes. PowerShell allows these calls on the pipeline thread only.</summary>
-/// <param name="work">Cancelled when the work must stop, for any reason.</param>
-/// <param name="stop">Cancelled by Ctrl+C. Only this class listens to the token, so a slow cancellation callback in the asynchronous work
-/// cannot delay the response.</param>
+/// <summary>
+/// Runs a cmdlet's asynchronous code on the thread pool. Every PowerShell call that this code makes is forwarded, in order, to the pipeline
+/// thread, because PowerShell allows these calls only on that thread.
+/// </summary>
+/// <param name="work">Cancelled when the asynchronous code must stop, for any reason.</param>
+/// <param name="stop">Cancelled by Ctrl+C. Only this class listens to this token, so a slow cancellation callback in the asynchronous code
+/// cannot delay the response to Ctrl+C.</param>
 internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource work, CancellationToken stop) : IPipeline
 {
-    /// <summary>How long the work can continue after Ctrl+C. The prompt must return within 2 s.</summary>
+    /// <summary>
+    /// How long a cmdlet's asynchronous code may keep running after Ctrl+C. The PowerShell prompt must return within 2 s.
+    /// </summary>
     public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>How long work may clean up after the pipeline ended early (an error, Select-Object -First).</summary>
+    /// <summary>
+    /// How long a cmdlet's asynchronous code may take to clean up after the pipeline has ended early, for example because of an error or
+    /// Select-Object -First.
+    /// </summary>
     public static readonly TimeSpan CleanUpTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long the asynchronous work may run without reporting progress before this class shows a generic progress bar.</summary>
+    /// <summary>How long a cmdlet may run without reporting progress before a generic progress bar is shown.</summary>
     public static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(1);
 
     private const int WaitActivityId = 0x45544343;
 
-    // A null item means that the work has ended. The collection is never disposed, because abandoned work can still use it.
+    // The queue of PowerShell calls for the pipeline thread. A null item means that the cmdlet's asynchronous code has ended. The queue is
+    // never disposed, because code that ignored its cancellation may still add to it.
     private readonly BlockingCollection<Action?> _calls = [];
     private readonly Dictionary<int, ProgressRecord> _openActivities = [];
     private readonly long _start = Stopwatch.GetTimestamp();
     private long _lastWaitReport = Stopwatch.GetTimestamp();
     private volatile bool _closed;
 
-    /// <summary>Runs the work to its end. Called on the pipeline thread.</summary>
+    /// <summary>Runs a cmdlet's asynchronous code and waits until it ends. Call this method on the pipeline thread.</summary>
     /// <exception cref="PipelineStoppedException">The command was stopped.</exception>
     public void Run(Func<IPipeline, CancellationToken, Task> asyncWork)
     {
-        // Start the work with Task.Run, so that it inherits neither the pipeline thread's SynchronizationContext nor its task scheduler.
+        // Use Task.Run, so that the cmdlet's asynchronous code does not inherit the pipeline thread's SynchronizationContext or task
+        // scheduler.
         Task task = Task.Run(() => asyncWork(this, work.Token), CancellationToken.None);
         _ = task.ContinueWith(
             _ => _calls.Add(null), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -143,9 +152,9 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     private Task<T> InvokeOnPipelineThread<T>(Func<T> question)
     {
-        // Run continuations asynchronously, so that the work does not continue on the pipeline thread.
+        // Run continuations asynchronously. Otherwise the code that awaits the answer would continue on the pipeline thread.
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        // If the work is cancelled, cancel the prompt too, because it will never be answered.
+        // If the cmdlet is cancelled, stop waiting for the pipeline thread's answer, because that answer will never come.
         CancellationTokenRegistration registration = work.Token.Register(() => answer.TrySetCanceled(work.Token));
         Post(() =>
         {
@@ -166,8 +175,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         return answer.Task;
     }
 
-    // Cancels the work and gives it time to clean up. Work that does not stop is abandoned: its exception is observed and its pipeline
-    // calls are ignored.
+    // Cancels the cmdlet's asynchronous task and gives it time to clean up. If the task does not stop in time, it is left running, and its
+    // exceptions and PowerShell calls are ignored.
     private void EndEarly(Task task)
     {
         // Cancel asynchronously, so that a hanging cancellation callback, such as a socket that does not close, cannot block the pipeline
@@ -199,7 +208,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
             }
             catch (PipelineStoppedException)
             {
-                // A stopped pipeline accepts no more calls, and PowerShell clears the remaining progress bars itself.
+                // Stop closing progress bars: a stopped pipeline accepts no more calls, and PowerShell clears the remaining bars itself.
                 break;
             }
         }

@@ -14,7 +14,10 @@ internal static class RunspaceConnections
     // A runspace runs one top-level pipeline at a time. Runspaces do not share connections.
     private static readonly ConditionalWeakTable<Runspace, SshConnectionLeases> Leases = [];
 
-    /// <summary>Takes a cmdlet's lease. Called on the pipeline thread.</summary>
+    /// <summary>
+    /// Gives a cmdlet access to the pipeline's shared SSH connections until the returned lease is disposed. Call this method on the
+    /// pipeline thread.
+    /// </summary>
     public static SshConnectionLease Take() =>
         (Runspace.DefaultRunspace is { } runspace ? Leases.GetOrCreateValue(runspace) : new SshConnectionLeases()).Take();
 }

@@ -6,7 +6,9 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class CsvCellAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Whether each value is <c>name=value</c>. A <c>;</c> then separates values only if another name follows it.</summary>
+    /// <summary>
+    /// Whether the CSV cell holds <c>name=value</c> pairs. If so, a semicolon is a separator only when <c>name=</c> follows it.
+    /// </summary>
     public bool OfPairs { get; set; }
 
     /// <summary>Returns null for a blank string and an array for several values. PowerShell converts any other input.</summary>

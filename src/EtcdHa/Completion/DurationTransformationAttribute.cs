@@ -23,7 +23,8 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
             return inputData;
         }
 
-        // PowerShell parses an unquoted 10s as a number (the suffix s means Int16). Converting it to a string returns the typed text.
+        // PowerShell parses an unquoted 10s as a number, because the suffix s means Int16. ConvertTo<string> recovers the text that the
+        // user typed, including the suffix.
         string text = LanguagePrimitives.ConvertTo<string>(inputData).Trim();
         if (GoDuration.TryParse(text, out TimeSpan duration))
         {

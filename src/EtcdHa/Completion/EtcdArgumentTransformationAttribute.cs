@@ -11,7 +11,7 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Creates an argument from each string and each hashtable entry. PowerShell converts any other input.</summary>
+    /// <summary>Converts each string and each hashtable entry to an etcd argument. Other input is left for PowerShell to convert.</summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         object? value = inputData.Unwrapped();

@@ -8,8 +8,8 @@ namespace EtcdHa.Completion;
 public sealed class EtcdVariableTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <summary>
-    /// Creates a variable from each hashtable entry. PowerShell converts any other input, including a hashtable of one variable's
-    /// properties.
+    /// Creates one environment variable from each entry of a hashtable. A hashtable with a <c>Name</c> key describes a single variable, and
+    /// is returned unchanged for PowerShell to convert. So is any other input.
     /// </summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is IDictionary map && !map.Contains(nameof(EtcdEnvironmentVariable.Name))

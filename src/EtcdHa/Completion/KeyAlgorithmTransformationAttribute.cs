@@ -7,7 +7,10 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class KeyAlgorithmTransformationAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Translates kubeadm's name; the enum's own names and values are left to PowerShell's conversion.</summary>
+    /// <summary>
+    /// Converts kubeadm's name for a key algorithm, such as <c>RSA-2048</c>, to an <see cref="EtcdKeyAlgorithm"/>. The enum's own names and
+    /// values are also accepted.
+    /// </summary>
     /// <exception cref="ArgumentTransformationMetadataException">The string is neither a kubeadm name nor an enum name.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {

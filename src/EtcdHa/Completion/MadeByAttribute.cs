@@ -4,8 +4,8 @@ using System.Reflection;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Lets a parameter accept a hashtable of parameters for the New- cmdlet of its type, such as
-/// <c>@{ Name = 'infra0'; Address = '10.0.0.6' }</c>.
+/// Lets a parameter accept a hashtable, such as <c>@{ Name = 'infra0'; Address = '10.0.0.6' }</c>. The entries are passed as parameters to
+/// the given cmdlet, such as New-EtcdMember, which creates the value.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribute
@@ -39,8 +39,8 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
     }
 
     /// <summary>
-    /// Wraps an error in the exception type for transformations. The message includes the recommended action, because PowerShell does not
-    /// show it for this type.
+    /// Wraps an error in the exception that PowerShell expects from an argument transformation. The error's recommended action is appended
+    /// to the message, because PowerShell would not show it otherwise.
     /// </summary>
     internal static ArgumentTransformationMetadataException Refusal(Exception cause) => new(
         cause is EtcdHaException { RecommendedAction: { } action } ? $"{cause.Message.TrimEnd('.')}. {action}" : cause.Message, cause);

@@ -51,7 +51,7 @@ public sealed class MemberCompleter : ValueCompleter
         return shell.AddScript(script).AddArgument(argument).Invoke().FirstOrDefault()?.BaseObject;
     }
 
-    // Skip YAML files that are not topologies.
+    // Loads the topologies from the given files, and skips YAML files that are not topologies.
     private static IEnumerable<EtcdTopology> Read(IEnumerable<string> files)
     {
         foreach (string file in files.Where(File.Exists))

@@ -11,15 +11,18 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 {
-    // The errors of invalid input rows. PowerShell silently skips a piped object that it cannot bind, which would drop a member. An invalid
-    // row is therefore bound as a placeholder member, and the cmdlet looks up its error with RefusalOf.
+    // Maps each placeholder member to the error of the invalid input row that it replaces. PowerShell silently skips a piped object that it
+    // cannot bind, which would drop a member. An invalid row is therefore bound as a placeholder member, and the cmdlet gets the error from
+    // RefusalOf.
     private static readonly ConditionalWeakTable<EtcdMember, Exception> Refused = [];
 
-    /// <summary>Creates a member from each hashtable and row. PowerShell converts any other input.</summary>
+    /// <summary>
+    /// Converts each hashtable or row object, such as a row from Import-Csv, to a member. Other input is left for PowerShell to convert.
+    /// </summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 
-    /// <summary>Returns the error of a placeholder member, or null for a valid member.</summary>
+    /// <summary>Returns the validation error if the member is a placeholder for an invalid input row; null for a valid member.</summary>
     internal static Exception? RefusalOf(EtcdMember member) => Refused.TryGetValue(member, out Exception? refusal) ? refusal : null;
 
     private static object? Convert(object? item)

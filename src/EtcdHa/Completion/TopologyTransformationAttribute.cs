@@ -10,18 +10,19 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class TopologyTransformationAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Whether a piped result that describes one member is an error.</summary>
+    /// <summary>Whether the parameter rejects a piped result object that describes a single member instead of a whole cluster.</summary>
     public bool RefusesMemberResults { get; set; }
 
     /// <summary>
-    /// Whether the first positional argument may be meant for another parameter, as in <c>$topology | Backup-EtcdCluster ./backups</c>. A
-    /// string is then treated as a topology path only if it ends in .yaml or .yml, or names an existing topology file.
+    /// Whether the cmdlet's first positional argument can be something other than a topology, as in
+    /// <c>$topology | Backup-EtcdCluster ./backups</c>. If so, a string is treated as a topology path only if it ends in .yaml or .yml, or
+    /// names an existing topology file.
     /// </summary>
     public bool SharesPosition { get; set; }
 
     /// <summary>
-    /// Whether the parameter that shares the first position (see <see cref="SharesPosition"/>) is the path of a YAML file to write. A .yaml
-    /// extension then does not identify a topology; only the file's content does.
+    /// Whether the cmdlet's first positional argument may also be the path of a YAML file to write (see <see cref="SharesPosition"/>). If
+    /// so, the argument is recognized as a topology only by the file's content, not by its .yaml extension.
     /// </summary>
     public bool OtherIsYamlFile { get; set; }
 
@@ -75,7 +76,8 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
         }
         catch (SessionStateException)
         {
-            // The argument is not a file path. For example, the SSH target host:22 looks like a path on a drive that does not exist.
+            // PowerShell cannot resolve the argument as a path, so it is not a topology file. For example, PowerShell reads the SSH target
+            // host:22 as a path on a nonexistent drive named "host".
             return false;
         }
     }

@@ -20,7 +20,9 @@ public abstract class ValueCompleter : IArgumentCompleter
         ];
     }
 
-    /// <summary>Normalizes the typed text to the format of the values.</summary>
+    /// <summary>
+    /// Converts the text that the user has typed into the format of the completion values, so that the two can be compared.
+    /// </summary>
     private protected virtual string Typed(string word) => word;
 
     /// <summary>Returns all values in display order, each with its tooltip.</summary>

@@ -10,7 +10,10 @@ internal static class ErrorRecords
     /// <summary>The error ID for an exception that EtcdHa does not define, which indicates a bug or a problem on the workstation.</summary>
     public const string UnexpectedErrorId = EtcdOperationError.Unexpected;
 
-    /// <summary>The categories of file, folder and plan errors, whose exception type does not determine the category.</summary>
+    /// <summary>
+    /// Maps the IDs of file, folder and plan errors to PowerShell error categories. Other errors get their category from their exception
+    /// type.
+    /// </summary>
     internal static readonly IReadOnlyDictionary<EtcdError, ErrorCategory> Categories =
         new Dictionary<EtcdError, ErrorCategory>
         {
@@ -70,8 +73,8 @@ internal static class ErrorRecords
 
         if (exception is ProcedureFailedException failed)
         {
-            // Use the exception type and error ID of the first failure, so that scripts can catch it. Use the message of the whole
-            // operation, so that the operator sees every error and what was changed.
+            // An operation can have several failures. Take the exception type and error ID from the first failure, so that scripts can
+            // catch it. Take the message from the whole operation, so that the operator sees every error and what was changed.
             (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
             ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";

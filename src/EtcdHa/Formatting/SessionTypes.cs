@@ -39,7 +39,7 @@ internal static class SessionTypes
         // EtcdHa.
         if (Type.GetType("Microsoft.PowerShell.Commands.UpdateTypeDataCommand, Microsoft.PowerShell.Commands.Utility") is not { } cmdlet)
         {
-            // A custom PowerShell host may not include the utility cmdlets.
+            // Skip the type data if Update-TypeData is unavailable, as it may be in a custom PowerShell host.
             return;
         }
 

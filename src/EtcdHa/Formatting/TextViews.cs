@@ -33,7 +33,7 @@ public static partial class TextViews
             .. Field("Found", string.Join(", ", found.OfType<string>())),
             .. Field("Data loss", option.DataLoss.Length > 0 ? option.DataLoss : "none"),
 
-            // The command is not wrapped here, so that it can be copied from a wide window.
+            // Do not wrap the recovery command, so that the user can copy it as one line from a wide window.
             .. option.Command.Length > 0 ? [$"   Command:    {option.Command}"] : Array.Empty<string>(),
         ];
     }
@@ -59,7 +59,7 @@ public static partial class TextViews
         return Wrap(prefix, line[prefix.Length..]);
     }
 
-    // PowerShell's own wrapping would not indent the continuation lines.
+    // Wraps a text and indents the continuation lines. PowerShell's own line wrapping would not indent them.
     private static IEnumerable<string> Wrap(string prefix, string text)
     {
         int width = Width - prefix.Length;

@@ -40,7 +40,8 @@ internal static class CertificateFault
             return "server sent no certificate";
         }
 
-        // Go, and so etcdctl, ignores the common name; .NET's own check would accept it.
+        // Do not match the host name against the certificate's common name. .NET would do so by default, but Go, and therefore etcdctl,
+        // does not.
         string? fault = InChain(chain, now, "server")
             ?? (certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: false)
                 ? null

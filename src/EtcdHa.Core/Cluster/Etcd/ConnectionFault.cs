@@ -74,11 +74,13 @@ internal static partial class ConnectionFault
         { Alert: (>= TlsAlert.BadCertificate and <= TlsAlert.CertificateUnknown) or TlsAlert.UnknownCa or TlsAlert.AccessDenied }
             or { Alert: TlsAlert.CertificateRequired } => TlsFailure.CertificateRefused,
 
-        // TLS 1.2 has no alert for a missing certificate. Before the client's answer, the same alert means "no common cipher suite".
+        // TLS 1.2 has no dedicated alert for a missing client certificate, so servers send handshake_failure. That alert means a refused
+        // certificate only after the client has answered the server's hello. Earlier, it means "no common cipher suite".
         { Alert: TlsAlert.HandshakeFailure, HasClientAnswered: true } => TlsFailure.CertificateRefused,
         { Alert: not (null or TlsAlert.CloseNotify) } => TlsFailure.OtherAlert,
 
-        // The description is encrypted. At this point, the certificate is the only thing that the server has left to check.
+        // The server sent an encrypted TLS alert, so the reason cannot be read. At this point in the handshake, the server has only the
+        // client certificate left to check, so the certificate must have been refused.
         { EndsWithEncryptedAlert: true, HasClientAnswered: true } when error is not null => TlsFailure.CertificateRefused,
         _ when error is null || records.IsClosed || records.Alert == TlsAlert.CloseNotify
             => records.HasClientAnswered ? TlsFailure.ClosedAfterCertificate : TlsFailure.Closed,

@@ -60,8 +60,8 @@ internal sealed class EtcdClientCredentials : IDisposable
     internal X509Certificate2 Certificate { get; } = null!;
 
     /// <summary>
-    /// The client certificate in the form that the TLS handshake uses. .NET always sends a certificate context, whereas it sends a
-    /// certificate from a list only if the server names that certificate's CA.
+    /// The client certificate, wrapped in a certificate context for the TLS handshake. .NET always sends a certificate that is given as a
+    /// context. A certificate in ClientCertificates would be sent only if the server names that certificate's CA.
     /// </summary>
     internal SslStreamCertificateContext ClientCertificate { get; } = null!;
 

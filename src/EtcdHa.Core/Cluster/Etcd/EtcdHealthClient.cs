@@ -187,8 +187,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Performs the linearizable read of the health check. The read only counts, so it never fetches the value of a user's key "health". It
-    /// is retried during an election. A learner gets a serializable read instead.
+    /// Performs the health check's linearizable read of the key "health". The request asks only for a count, so it never fetches a user's
+    /// value. The read is retried during a leader election. On a learner, a serializable read is used instead.
     /// </summary>
     private static async Task<ReadOutcome> ReadAsync(EtcdConnection connection, long start, CancellationToken cancellation)
     {
@@ -228,8 +228,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Returns the member's status, and requests it again if the read is still pending. A leader that has lost its followers steps down
-    /// only after an election timeout.
+    /// Returns the member's status. If the health check's read is slow, the status is requested again shortly before the timeout. The first
+    /// status may be outdated, because a leader that has lost its followers steps down only after an election timeout.
     /// </summary>
     private static async Task<StatusResponse?> LatestStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)

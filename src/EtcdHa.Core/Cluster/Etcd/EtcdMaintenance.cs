@@ -7,8 +7,8 @@ using Grpc.Core;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>A gRPC request to one member. The same request works over a direct connection and through SSH.</summary>
-/// <param name="ErrorId">The error ID of the <see cref="EtcdClusterException"/> on failure. Its arguments are the endpoint and the
-/// reason.</param>
+/// <param name="ErrorId">The error ID of the <see cref="EtcdClusterException"/> that is thrown if the request fails. The error message has
+/// two arguments: the endpoint and the reason.</param>
 /// <param name="Name">A name of one or two words for the request, shown in the timeout message.</param>
 internal sealed record EtcdCall<T>(
     EtcdError ErrorId, string Name, TimeSpan Timeout, Func<EtcdConnection, CancellationToken, Task<T>> QueryAsync);
@@ -52,8 +52,8 @@ internal static class EtcdMaintenance
     public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
         EtcdError.DatabaseSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
-            // Stop counting at this many prefixes. Kubernetes uses about 100, so a database with many more is not organized by such
-            // prefixes.
+            // The maximum number of key prefixes to count. Kubernetes uses about 100 prefixes, so a database with many more does not
+            // organize its keys by prefix.
             const int Most = 1000;
             List<(string Prefix, long Keys)> found = [];
             ByteString all = ByteString.CopyFrom(0);
@@ -64,7 +64,8 @@ internal static class EtcdMaintenance
                 int end = text.IndexOf('/', Math.Min(text.Length, text.IndexOf('/', Math.Min(text.Length, 1)) + 1));
                 string prefix = end > 0 ? text[..end] : text;
 
-                // Skip past this prefix: '0' sorts directly after '/'. For a key without a prefix, append a zero byte.
+                // Compute the first key after all keys with this prefix. Appending '0' does that, because '0' sorts directly after '/'. If
+                // the key has no prefix, append a zero byte to skip only that key.
                 from = end > 0 ? ByteString.CopyFromUtf8(prefix + "0") : ByteString.CopyFrom([.. key.Span, 0]);
                 var count = new RangeRequest { Key = key, RangeEnd = from, CountOnly = true, Serializable = true };
                 found.Add((prefix, (await connection.Kv.RangeAsync(count, cancellationToken: limit)).Count));

@@ -75,7 +75,8 @@ internal static class EtcdStatus
         return row;
     }
 
-    // A canceled or completed downgrade may still report its target version, so the enabled flag decides.
+    // Returns the target version of an etcd downgrade only while the downgrade is enabled. etcd may still report a target version after the
+    // downgrade was canceled or completed.
     private static string? DowngradeTarget(ByteString downgrade)
     {
         (bool isEnabled, string? version) = (false, null);

@@ -82,8 +82,8 @@ internal static class EtcdctlReport
         }
     }
 
-    // For an unreachable member, use the ID computed at bootstrap; etcdctl gets it from the other members. If the ID cannot be computed,
-    // use the member name or "unknown".
+    // Returns the member ID to print. An unreachable member reports no ID, so its bootstrap ID is computed from the topology (etcdctl asks
+    // the other members instead). If that is impossible, returns the member name or "unknown".
     private static string MemberId(EtcdEndpointHealth row) => row.MemberId
         ?? (row is { Topology: { } topology, Member: { } member } && EtcdIds.AreKnown(topology)
             ? EtcdIds.Hex(EtcdIds.MemberId(topology, member))

@@ -20,7 +20,8 @@ internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Ti
 internal sealed class HealthProbe(
     IEtcdHealthClient client, ISshConnector? through, SshTargetResolver targets, EtcdSshTarget? from = null, bool directFirst = false)
 {
-    // A short timeout for the direct attempt leaves time for SSH when a firewall drops packets to the client port.
+    // The timeout for a direct connection to a member's client port. It is short, so that there is time left to retry through SSH if a
+    // firewall drops the packets.
     public static readonly TimeSpan DirectTimeout = TimeSpan.FromSeconds(3);
 
     // The timeout of a hash request. Hashing reads every key of a database that may be as large as 8 GiB, etcd's recommended maximum.
@@ -55,8 +56,8 @@ internal sealed class HealthProbe(
         EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no https client URL");
         foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
         {
-            // Try all hosts in parallel, because a hanging host uses its whole timeout. The first response with the member's ID is
-            // returned, and the other requests are not awaited.
+            // Query the URL through all hosts in parallel, so that one unresponsive host does not delay the others. Return the first
+            // response that has the expected member ID, without waiting for the rest.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
             List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)
@@ -76,6 +77,7 @@ internal sealed class HealthProbe(
         return last;
     }
 
+    /// <summary>Returns etcd's member list, as the given member reports it.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
@@ -86,6 +88,7 @@ internal sealed class HealthProbe(
             endpoint => client.ListMembersAsync(endpoint, access.Credentials, access.Timeout, cancellationToken),
             cancellationToken);
 
+    /// <summary>Asks the current leader to transfer the leadership to the member with the given ID.</summary>
     /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task MoveLeaderAsync(
@@ -100,6 +103,7 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
+    /// <summary>Asks a member to add, promote, move or remove a member in etcd's member list.</summary>
     /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task ChangeMembersAsync(
@@ -187,6 +191,7 @@ internal sealed class HealthProbe(
         }
     }
 
+    /// <summary>Downloads a snapshot from a member into a stream.</summary>
     /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task SaveSnapshotAsync(

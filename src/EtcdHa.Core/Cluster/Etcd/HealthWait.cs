@@ -7,9 +7,10 @@ internal static class HealthWait
 {
     private const double ShortestPause = 50, LongestPause = 500;
 
+    /// <summary>Repeats a health check until every member's result satisfies <paramref name="isEnough"/>.</summary>
     /// <param name="limit">The timeout; zero checks the members once.</param>
-    /// <param name="waiting">Called after each unsuccessful check, with the results and the elapsed time.</param>
-    /// <returns>The first results that all satisfy the condition, or the last results on timeout.</returns>
+    /// <param name="waiting">Called after each unsuccessful check, with the health results and the elapsed time.</param>
+    /// <returns>The health results of the last check, also on timeout.</returns>
     public static async Task<IReadOnlyList<EtcdEndpointHealth>> UntilAsync(
         Func<Task<IReadOnlyList<EtcdEndpointHealth>>> query, Func<EtcdEndpointHealth, bool> isEnough, TimeSpan limit,
         Func<IReadOnlyList<EtcdEndpointHealth>, TimeSpan, Task> waiting, TimeProvider clock, CancellationToken cancellationToken)
@@ -26,7 +27,8 @@ internal static class HealthWait
 
             await waiting(rows, waited);
 
-            // Poll slowly through SSH: each attempt may be a failed login, and hosts count failed logins.
+            // Use the longest pause if an unhealthy member is checked through SSH. Each check may cause a failed SSH login, and hosts count
+            // failed logins.
             double pause = rows.Any(row => row.From is not null && !row.Healthy) ? LongestPause
                 : Math.Clamp(waited.TotalMilliseconds / 20, ShortestPause, LongestPause);
             await poll.PauseAsync(TimeSpan.FromMilliseconds(pause), cancellationToken);

@@ -38,10 +38,12 @@ internal sealed class MetricsPage
     /// <summary>Returns the value of a gauge; null if this etcd does not report the metric.</summary>
     public double? Gauge(string name) => _values.TryGetValue(name, out double value) ? value : null;
 
-    /// <summary>Returns the increase of a counter since the baseline.</summary>
+    /// <summary>
+    /// Returns how much a counter has increased since the earlier scrape, or since etcd started if there is no earlier scrape.
+    /// </summary>
     public double? Count(string name) => Gauge(name) - (_earlier?.Gauge(name) ?? 0);
 
-    /// <summary>Returns the values of a label, such as the peer IDs.</summary>
+    /// <summary>Returns the distinct values that a label has in a metric, such as the peer IDs in the label <c>To</c>.</summary>
     public IEnumerable<string> Labels(string name, string label)
     {
         string start = $"{name}{{{label}=\"";

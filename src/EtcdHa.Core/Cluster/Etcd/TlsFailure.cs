@@ -6,14 +6,17 @@ internal enum TlsFailure
     /// <summary>The time limit expired.</summary>
     TimedOut,
 
-    /// <summary>The server answered with another protocol.</summary>
+    /// <summary>The server responded with a protocol other than TLS.</summary>
     NotTls,
 
-    /// <summary>The server refused the client certificate with an alert.</summary>
+    /// <summary>The server refused the client certificate by sending a TLS alert.</summary>
     CertificateRefused,
 
-    /// <summary>The server disconnected after it received the client certificate. A connection reset can discard the alert, and etcd
-    /// sends none when a peer certificate does not match the client's address, so this also counts as a refusal.</summary>
+    /// <summary>
+    /// The server disconnected without a TLS alert after it received the client certificate. This counts as a refusal of the certificate,
+    /// because a connection reset can discard the alert. etcd also sends no alert when a peer certificate does not match the client's
+    /// address.
+    /// </summary>
     ClosedAfterCertificate,
 
     /// <summary>The server sent an alert that is not about the client certificate.</summary>

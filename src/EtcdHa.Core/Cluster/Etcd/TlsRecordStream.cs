@@ -1,7 +1,9 @@
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>The stream below a TLS client. It reads the headers of the server's records as they pass, because OpenSSL, Schannel and
-/// Apple's TLS each report an alert in a different way.</summary>
+/// <summary>
+/// Wraps the network stream of a TLS client, and detects TLS alerts by reading the headers of the server's records. The TLS library's own
+/// errors cannot be used for this, because OpenSSL, Schannel and Apple's TLS each report an alert differently.
+/// </summary>
 internal sealed class TlsRecordStream(Stream inner) : Stream
 {
     // RFC 8446, section 5.1: a header has a content type, a two-byte version and a two-byte length.
@@ -11,7 +13,8 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
     private const byte Handshake = 22;
     private const byte ApplicationData = 23;
 
-    // An alert has a level and a description. TLS 1.3 encrypts it as application data, and adds a content type and a 16-byte tag.
+    // A TLS alert is two bytes: a level and a description. When TLS 1.3 encrypts an alert, it adds one byte for the content type and a
+    // 16-byte authentication tag.
     private const int AlertLength = 2;
     private const int EncryptedAlertLength = AlertLength + 1 + 16;
 
@@ -26,14 +29,18 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
     /// <summary>The last unencrypted alert from the server, or null.</summary>
     public TlsAlert? Alert { get; private set; }
 
-    /// <summary>True if the last record has the form of an encrypted alert. A normal close has the same form, so this indicates a failure
-    /// only if the TLS library has also thrown an exception.</summary>
+    /// <summary>
+    /// True if the server's last TLS record looks like an encrypted alert. A normal close looks the same, so this indicates a failure only
+    /// if the TLS library has also thrown an exception.
+    /// </summary>
     public bool EndsWithEncryptedAlert { get; private set; }
 
     /// <summary>True if the server has sent a handshake record.</summary>
     public bool HasServerHello { get; private set; }
 
-    /// <summary>True if the client has answered the server's handshake records. That answer holds the client certificate.</summary>
+    /// <summary>
+    /// True if the client has replied to the server's TLS handshake records, and has therefore sent its client certificate.
+    /// </summary>
     public bool HasClientAnswered { get; private set; }
 
     /// <summary>True if the server closed the connection, or the connection broke.</summary>

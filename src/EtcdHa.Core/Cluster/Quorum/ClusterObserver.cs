@@ -26,7 +26,10 @@ internal sealed class ClusterObserver(
     /// <summary>Discards the last observation, so that the stability period starts again at the next observation.</summary>
     public void Reset() => _last = null;
 
-    /// <summary>Records a requested leadership transfer, so that the resulting new term does not restart the stability period.</summary>
+    /// <summary>
+    /// Records that EtcdHa has requested a leadership transfer, so that the resulting new Raft term does not count as a sign of an unstable
+    /// cluster.
+    /// </summary>
     public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
 
     /// <param name="disrupted">The members whose hosts are always inspected. Other hosts are inspected only if a member does not respond
@@ -57,7 +60,8 @@ internal sealed class ClusterObserver(
             ? [.. topology.Members.Select(m => Of(m, null, rows.First(r => r.Member == m), seen.GetValueOrDefault(m.Name), clusterId))]
             : await Task.WhenAll(list.Select(entry => OfListAsync(entry, rows, seen, clusterId, cancellationToken)));
         EtcdMember[] order = [.. topology.Members];
-        // If two list entries match one topology member, the healthy entry sorts first and represents that member.
+        // If two entries of etcd's member list match the same topology member, sort the healthy entry first. The first entry represents
+        // that member.
         members =
         [
             .. members.OrderBy(m => m.Member is null ? order.Length : Array.IndexOf(order, m.Member))
@@ -95,8 +99,9 @@ internal sealed class ClusterObserver(
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
     ];
 
-    // Matches an entry of etcd's member list to a topology member: by peer URL, then by name, then by the endpoint that responds with the
-    // entry's member ID, then by etcd's --name flag on each host. Two endpoints that report the same member ID count as one member.
+    // Finds the topology member for an entry of etcd's member list. The criteria, in order, are: the peer URL, the name, the endpoint that
+    // responds with the entry's member ID, and etcd's --name flag on each host. Two endpoints that report the same member ID count as one
+    // member.
     private async Task<EtcdQuorumMember> OfListAsync(
         EtcdClusterMember entry, IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId,
         CancellationToken cancellationToken)
@@ -120,7 +125,8 @@ internal sealed class ClusterObserver(
         return Of(member, entry, row ?? NeverStartedResult(entry), member is null ? null : seen.GetValueOrDefault(member.Name), clusterId);
     }
 
-    // Members may advertise the same URL, such as a load balancer's. A response from another member says nothing about this member.
+    // Returns an unhealthy result for a member at whose URL a different member responded. This can happen if members advertise the same
+    // URL, such as that of a load balancer.
     private static EtcdEndpointHealth WrongMemberResult(EtcdEndpointHealth row) => new()
     {
         Endpoint = row.Endpoint,

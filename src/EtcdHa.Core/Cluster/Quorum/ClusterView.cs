@@ -4,8 +4,9 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// The state of a running cluster at one moment, and how long that state has lasted: the voters in etcd's member list, the host of each
-/// member, and what is unknown. <see cref="QuorumRule"/> decides every disruption from this view, never from a topology or a manifest.
+/// The observed state of a running cluster: the voters in etcd's member list, the state of each member's host, and how long this state has
+/// lasted. <see cref="QuorumRule"/> uses only this observed state, never a topology or a manifest, to decide whether a member may be
+/// stopped or restarted.
 /// </summary>
 internal sealed record ClusterView
 {
@@ -18,7 +19,8 @@ internal sealed record ClusterView
     public (string LeaderId, ulong Term)? Leader { get; init; }
 
     /// <summary>
-    /// The ID of the member to which leadership was transferred on request after this observation; null if there was no transfer.
+    /// The ID of the member to which EtcdHa transferred the leadership after this cluster state was observed; null if there was no
+    /// transfer.
     /// </summary>
     public string? SuccessorId { get; init; }
 
@@ -34,13 +36,16 @@ internal sealed record ClusterView
     /// <summary>How long the quorum is known to have been lost.</summary>
     public TimeSpan LostFor { get; init; }
 
-    /// <summary>Whether no member responds and every host of the topology was inspected and runs no etcd of this cluster.</summary>
+    /// <summary>
+    /// Whether etcd is known to be down everywhere: no member responds, and the inspection of every host found no etcd process of this
+    /// cluster.
+    /// </summary>
     public bool IsNothingRunning => Quorum is { IsMemberListKnown: false, Serving: 0, Unknown: 0 }
         && Quorum.Topology.Members.All(IsDown);
 
     /// <summary>Checks whether the quorum has been lost for longer than an election or a brief overload would explain.</summary>
-    /// <param name="steady">How long the quorum must have been lost. If enough voters may still be running to form a quorum, six times this
-    /// period is required.</param>
+    /// <param name="stabilityPeriod">How long the quorum must have been lost. If enough voters for a quorum may still be running, the
+    /// quorum must have been lost for six times as long.</param>
     public bool IsQuorumLost(TimeSpan stabilityPeriod)
         => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
 
@@ -70,7 +75,7 @@ internal sealed record ClusterView
     /// <summary>The active alarms, such as NOSPACE, which blocks writes.</summary>
     public IEnumerable<string> Alarms => Quorum.Members.SelectMany(m => m.Health?.Alarms ?? []).Distinct();
 
-    /// <summary>Returns the view as it would be if the given members were healthy.</summary>
+    /// <summary>Returns a copy of this cluster state in which the given members are healthy.</summary>
     public ClusterView WithHealthy(IReadOnlyCollection<EtcdMember> members) => this with
     {
         Quorum = Quorum with

@@ -12,7 +12,8 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
 {
-    // Reads the running kubelet's journal for slightly longer than the longest back-off. Old kubelets write "Back-off".
+    // Finds etcd's latest crash back-off in the systemd journal of the running kubelet. The script reads the last 330 seconds, because a
+    // back-off lasts at most 300. Old kubelets capitalize "Back-off".
     private const string Script = $$"""
         kubelet=$(systemctl show -p MainPID -- {{MemberSteps.KubeletUnit}})
         journalctl "_PID=${kubelet#*MainPID=}" --since "@$(($(date +%s) - 330))" --no-pager -q -o cat 2>/dev/null |
@@ -29,7 +30,10 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     /// <summary>The length of the last back-off that the kubelet reported for etcd, such as <c>5m0s</c>; empty if there is none.</summary>
     public static HostQuery<string> Query { get; } = new(Script, answer => answer.Value("back-off") ?? "");
 
-    /// <summary>Marks a new start of a member, so that its back-off may be cleared again.</summary>
+    /// <summary>
+    /// Records that a member is being started again. The kubelet's crash back-off is cleared at most once per start, so this call allows it
+    /// to be cleared once more.
+    /// </summary>
     public void Reset(EtcdMember member) => _checkedAt.TryRemove(member.Name, out _);
 
     /// <summary>
@@ -41,7 +45,10 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
             ? ClearAsync(member, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Clears the back-off if there is one. A failure is only a warning, so the caller can still wait and roll back.</summary>
+    /// <summary>
+    /// Clears the kubelet's crash back-off for a member's etcd, if there is one. If clearing fails, this method only logs a warning, so
+    /// that the caller can still wait for the member or roll back.
+    /// </summary>
     public async Task ClearAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         try

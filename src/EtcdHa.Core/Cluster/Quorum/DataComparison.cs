@@ -68,8 +68,11 @@ internal static class DataComparison
             ? CheckAsync(health, view, warn, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Compares members that have just started on their own data with the others. Members that are not healthy are skipped, and
-    /// so is a cluster with several versions of etcd, because those compute different hashes.</summary>
+    /// <summary>
+    /// Compares the data of members that were just started on an existing data directory with the data of the other members. Unhealthy
+    /// members are skipped. Nothing is compared if the members run different etcd versions, because different versions compute different
+    /// hashes.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
     public static async Task CheckStartedAsync(
         IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<string> warn,
@@ -95,8 +98,8 @@ internal static class DataComparison
     }
 
     /// <summary>
-    /// Adds the members with divergent data to a disruption. <see cref="QuorumRule"/> needs them to decide on a removal while the CORRUPT
-    /// alarm is active.
+    /// Finds the members whose data differs from the rest of the cluster, and records them in <paramref name="disruption"/>.
+    /// <see cref="QuorumRule"/> needs this list to decide whether a member may be removed while the CORRUPT alarm is active.
     /// </summary>
     public static async Task<Disruption> WithDivergentMembersAsync(
         Disruption disruption, IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
@@ -106,7 +109,8 @@ internal static class DataComparison
             return disruption;
         }
 
-        // If all members responded and no hash has a majority, the operator must choose, so every member counts as divergent.
+        // If all members responded but no data hash has a majority, the correct data is unknown. Mark every member as divergent, so that
+        // the operator can choose which member to remove.
         IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
         bool isTie = rows.All(r => r.State == EtcdDataState.NoMajority);
         return disruption with
@@ -115,9 +119,9 @@ internal static class DataComparison
         };
     }
 
-    // Finds members that never receive the latest revisions, such as the members of an empty cluster with the same ID. Their hashes at the
-    // lowest revision can still match. A member counts as behind only if it lacks a revision after a linearizable read, which brings a
-    // working member up to date.
+    // Finds members that do not receive new revisions, for example because they form a separate, empty cluster with the same cluster ID.
+    // Comparing hashes can miss such members, because their hashes at the lowest revision can still match. A member counts as behind only
+    // if it still lacks a revision after a linearizable read, which brings a working member up to date.
     private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
         IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
         CancellationToken cancellationToken)
@@ -136,8 +140,8 @@ internal static class DataComparison
                 .Select(r => r.Name),
         ];
 
-        // If most members lack revisions, report no majority instead of blaming the member that has them: that member may hold the only
-        // good copy.
+        // If at least half of the members lack the latest revisions, report NoMajority. Do not mark an up-to-date member as inconsistent,
+        // because it may hold the only good copy of the data.
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
         return behind.Length == 0 ? rows
             : [.. rows.Select(r => r.Hash is null ? r
@@ -146,7 +150,8 @@ internal static class DataComparison
                 : r)];
     }
 
-    // A hash counts as correct only if a majority of all members has it, including members that did not respond, whose hashes are unknown.
+    // Compares the members' data hashes. If the hashes differ, a hash counts as correct only if more than half of all members report it.
+    // Members that did not respond count toward the total.
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];

@@ -9,7 +9,7 @@ internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember>
     {
     }
 
-    /// <summary>The ID of an affected member that is not in the topology; null if there is none.</summary>
+    /// <summary>The member ID, if the action affects a member that is not in the topology; otherwise null.</summary>
     public string? OtherId { get; init; }
 
     /// <summary>The names of the members whose data differs from the majority's; null if the data was not compared.</summary>

@@ -6,8 +6,8 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// One disruptive change to one member. The caller passes this record to the quorum guard as a request, and the guard returns it with the
-/// details of its permission.
+/// A request to restart or otherwise interrupt one member, and the quorum guard's permission for it. The caller creates the record, and the
+/// guard returns a copy that says when and why it allowed the change.
 /// </summary>
 /// <param name="Before">The state of the member's host before the disruption.</param>
 internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, StepChange Change)
@@ -16,8 +16,8 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     public ClusterView? View { get; init; }
 
     /// <summary>
-    /// The timestamp at which the disruption was allowed. If etcd then fails to start, log lines from before this time are not quoted as
-    /// the cause.
+    /// The timestamp at which the quorum guard allowed the restart or stop. If etcd then fails to start, the error quotes only log lines
+    /// that were written after this time.
     /// </summary>
     public long AllowedAt { get; init; }
 

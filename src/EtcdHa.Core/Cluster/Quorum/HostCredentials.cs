@@ -16,14 +16,14 @@ internal static class HostCredentials
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Returns the credentials from the first host that has them; null if no host does. All hosts are tried, because some may be
-    /// unreachable.
+    /// Returns an etcd client certificate and key from the first host that has them; null if no host has them. Unreachable hosts are
+    /// skipped.
     /// </summary>
     public static async Task<EtcdClientCredentials?> FindAsync(
         ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken)
     {
-        // Try the already connected hosts one at a time. Trying them in parallel would mean canceling the slower commands, which closes
-        // their SSH connections.
+        // Query hosts that already have an SSH connection one at a time. In parallel, the slower queries would be canceled when the first
+        // one succeeds, and canceling a query closes its SSH connection.
         foreach (EtcdMember member in topology.Members.Where(hosts.IsConnected))
         {
             if (await TryReadAsync(member, cancellationToken) is { } credentials)

@@ -27,10 +27,10 @@ internal static class IdentityRule
         EtcdCommandLine then = pod.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]);
         EtcdQuorumMember? entry = view is { Quorum.IsMemberListKnown: true } ? view.Find(member) : null;
 
-        // Allow the rollback of a bad manifest: an unhealthy member may switch back to a data directory that holds the member's own data.
+        // An unhealthy member may switch back to a data directory that holds its own data. This allows a bad manifest to be rolled back.
         bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.ServingState != EtcdServingState.Serving;
 
-        // A member that keeps its data and its peer URL may take any name that no other member has.
+        // A member may be renamed if it keeps its data and its peer URL, and no other member has the new name.
         bool isRenamed = entry?.PeerUrls.Contains(then[PeerUrls]) == true && now[PeerUrls] == then[PeerUrls]
             && !view!.Quorum.Members.Any(m => m != entry && m.Name == then["name"]);
         string[] changed =
@@ -43,8 +43,8 @@ internal static class IdentityRule
         return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 
-    // Compares the new initial-cluster flag with etcd's member list. The member itself is compared under its new name, because the list
-    // shows a new name only after the member has restarted.
+    // Checks whether the initial-cluster flag of a new manifest matches etcd's member list. If the manifest renames the member, the new
+    // name is used for the comparison, because the member list shows the new name only after the member has restarted.
     private static bool MatchesMemberList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
         => view is { Quorum.IsMemberListKnown: true } && Set(then[Cluster]).SetEquals(
             view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));

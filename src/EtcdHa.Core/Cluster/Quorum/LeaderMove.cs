@@ -47,7 +47,7 @@ internal static class LeaderMove
         throw last ?? new EtcdClusterException(EtcdError.LeaderTransferFailed, leader.Name, none) { Subject = leaderMember };
     }
 
-    // A leader that is not in the topology is contacted at the endpoint where it responded.
+    // Builds an EtcdMember for a leader that is not in the topology, from the endpoint at which that leader responded.
     private static EtcdMember MemberAt(string name, EtcdEndpoint endpoint)
         => new(name, endpoint.Host) { ClientPort = endpoint.ClientUrl.Port };
 }

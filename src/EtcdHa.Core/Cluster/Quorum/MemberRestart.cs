@@ -91,7 +91,8 @@ internal static class MemberRestart
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)
     {
-        // Move the manifest to the path that Start-EtcdMember uses, so that the member can be started again if this script is interrupted.
+        // Stop etcd by moving its manifest to the path where Start-EtcdMember looks for it. If this script is interrupted, Start-EtcdMember
+        // can then start the member again.
         string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
             permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);

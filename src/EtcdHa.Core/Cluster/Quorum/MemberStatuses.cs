@@ -85,7 +85,8 @@ internal static class MemberStatuses
         };
     }
 
-    // Prefer the running cluster's IDs to the bootstrap IDs computed from the topology, because members can also join later.
+    // Determines who owns the data on a host. Compare with the IDs of the running cluster where they are known. The IDs computed from the
+    // topology are only a fallback, because they are wrong for members that joined later.
     private static EtcdDataOwner OwnerOf(HostEtcd host, string? memberId, string? clusterId)
         => host.DataIds is not { } ids ? host.Data.Owner
             : clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId ? EtcdDataOwner.AnotherCluster
@@ -93,7 +94,7 @@ internal static class MemberStatuses
             : clusterId is null ? host.Data.Owner
             : EtcdDataOwner.ThisCluster;
 
-    // The first matching condition determines the state.
+    // Returns the member's state. The conditions are tested in order, and the first one that holds decides.
     private static EtcdMemberState StateOf(
         EtcdMember? member, EtcdQuorumMember? entry, HostEtcd? host, EtcdDataOwner? data, string log)
         => member is null ? EtcdMemberState.NotInTopology

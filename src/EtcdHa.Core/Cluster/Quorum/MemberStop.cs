@@ -31,8 +31,8 @@ internal static class MemberStop
             return;
         }
 
-        // Do not stop a member that Start-EtcdMember would refuse to start. A missing mount is exempt, because the stop may be needed to
-        // fix it.
+        // Do not stop a member that Start-EtcdMember would refuse to start again. The exception is a data file system that is not mounted,
+        // because the operator may need to stop the member to mount it.
         if (NextStartRule.Refusal(session.HostName, topology, member, now with { MissingMount = null, Own = [] }) is { } refusal)
         {
             throw refusal;
@@ -41,7 +41,10 @@ internal static class MemberStop
         await TakeManifestOutAsync(session, topology, member, now, mayBeCrashing: true, cancellationToken);
     }
 
-    /// <summary>Moves the manifest to where <see cref="StartAsync"/> finds it, and waits until etcd has exited.</summary>
+    /// <summary>
+    /// Stops a member: moves its manifest out of the static pod folder, and waits until etcd has exited. <see cref="StartAsync"/> moves the
+    /// manifest back.
+    /// </summary>
     /// <param name="mayBeCrashing">Whether to wait 3 s longer, because the kubelet may start a crashing etcd once more.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back.</exception>
     public static async Task TakeManifestOutAsync(

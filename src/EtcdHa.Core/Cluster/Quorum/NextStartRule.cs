@@ -20,7 +20,9 @@ internal static class NextStartRule
             ?? Mismatch(hostName, topology, member, OtherDirectory(topology, host))
             ?? ForceNewCluster(hostName, topology, member, host);
 
-    /// <summary>Runs the checks that still apply when the manifest is regenerated from the topology, or the data is replaced.</summary>
+    /// <summary>
+    /// Checks that a member can safely start after its manifest is regenerated from the topology, or after its data is replaced.
+    /// </summary>
     public static EtcdHostException? WithNewManifest(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesKubelet(hostName, topology, member, host) ?? DataUnavailable(hostName, topology, member, host);
 
@@ -36,8 +38,8 @@ internal static class NextStartRule
         => KubernetesKubelet(hostName, topology, member, host) ?? DataElsewhere(hostName, topology, member, host);
 
     /// <summary>
-    /// Returns an error if the member's data is not in the topology's data directory. A manifest that points to another, empty directory is
-    /// accepted, because replacing that manifest fixes the problem.
+    /// Returns an error if the member's data is not in the topology's data directory. If the member's manifest points to a different
+    /// directory that is empty, no error is returned, because replacing the manifest fixes the problem.
     /// </summary>
     public static EtcdHostException? DataElsewhere(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
     {
@@ -47,8 +49,8 @@ internal static class NextStartRule
             return isEmpty ? null : Mismatch(hostName, topology, member, other);
         }
 
-        // If a file system is not mounted, etcd's open database is expected to differ. Leave that case to NotMounted, which names the real
-        // cause.
+        // Report that the running etcd uses a database outside the data directory, unless a file system is not mounted. NotMounted reports
+        // that case with its real cause.
         return host.MissingMount is null && host.Own.FirstOrDefault(p => p.HoldsOtherData) is { } etcd
             ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDirectory) { Subject = member }
             : null;
@@ -70,13 +72,16 @@ internal static class NextStartRule
         => KubernetesNode.Refusal(hostName, member, host.Kubeconfig);
 
     /// <summary>
-    /// Runs a check for each member whose host is in the view, and returns the errors. The errors use the member name as the host name.
+    /// Runs a check for each member whose host has been inspected, and returns the errors. The errors show the member's name in place of
+    /// the host name.
     /// </summary>
     public static IEnumerable<EtcdHostException> Refusals(ClusterView view, IEnumerable<EtcdMember> members, Check check)
         => members.Select(m => view.Hosts.TryGetValue(m.Name, out HostEtcd? host) ? check(m.Name, view.Quorum.Topology, m, host) : null)
             .OfType<EtcdHostException>();
 
-    /// <summary>Changes a decision to a refusal if a member cannot safely restart in its host's current state.</summary>
+    /// <summary>
+    /// Overrides the quorum guard's decision with a refusal if the state of a member's host makes the member's next start unsafe.
+    /// </summary>
     public static EtcdQuorumDecision Apply(EtcdQuorumDecision decision, ClusterView view)
     {
         IEnumerable<EtcdHostException> refusals = decision.Step switch
@@ -94,7 +99,8 @@ internal static class NextStartRule
         };
     }
 
-    // A path that contains a variable is skipped, because its value is known only when etcd runs.
+    // Returns the data directory that etcd will use at its next start, if that is not the topology's data directory; otherwise null. A path
+    // that contains a variable is ignored, because the variable's value is known only when etcd runs.
     private static string? OtherDirectory(EtcdTopology topology, HostEtcd host)
         => host.NextStart?["data-dir"] is { } next && next != topology.DataDirectory && !host.Volumes.Same.Contains(next)
             && !next.Contains('$', StringComparison.Ordinal) ? next : null;

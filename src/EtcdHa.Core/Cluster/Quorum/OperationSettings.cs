@@ -1,43 +1,49 @@
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>The limits of one operation on a cluster, and the checks that the operator has waived.</summary>
+/// <summary>The timeouts and limits of one operation on a cluster, and the safety checks that the user has turned off.</summary>
 internal sealed record OperationSettings
 {
     /// <summary>The maximum number of hosts to work on in parallel; at least 1.</summary>
     public int ThrottleLimit { get; init; } = 16;
 
     /// <summary>
-    /// Whether the operation only shows its plan, as with -WhatIf. In that case, the earlier cmdlets in the pipeline have not written their
-    /// files either.
+    /// Whether the operation only shows its plan, as with -WhatIf. In a dry run, the earlier cmdlets in the pipeline have not written their
+    /// files, so those files may be missing.
     /// </summary>
     public bool IsDryRun { get; init; }
 
-    /// <summary>Whether -AllowQuorumLoss is set. The quorum guard still waits for a safe moment, but continues if there is none.</summary>
+    /// <summary>
+    /// Whether -AllowQuorumLoss is set. If true, the quorum guard still waits for a change to become safe, but then allows the change even
+    /// if it is not safe.
+    /// </summary>
     public bool MayLoseQuorum { get; init; }
 
     /// <summary>
-    /// Whether each member is checked for etcd v2 data while it is stopped for its new manifest. Set for an upgrade to etcd 3.6, which does
-    /// not start with data from v2 clients.
+    /// Whether to check each member for etcd v2 data while the member is stopped to replace its manifest. True for an upgrade to etcd 3.6,
+    /// which does not start if it finds data that v2 clients wrote.
     /// </summary>
     public bool ChecksV2Store { get; init; }
 
-    /// <summary>How long to wait for a disruption to become safe, and for the cluster to become healthy after a change.</summary>
+    /// <summary>
+    /// How long to wait until it is safe to stop or restart a member, and for the cluster to become healthy after a change.
+    /// </summary>
     public TimeSpan HealthTimeout { get; init; } = TimeSpan.FromSeconds(120);
 
     /// <summary>How long to wait for a kubelet to come up after its restart.</summary>
     public TimeSpan KubeletTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long the cluster must have been healthy before the next disruption.</summary>
+    /// <summary>How long the cluster must have been healthy before the next member is stopped or restarted.</summary>
     public TimeSpan StabilityPeriod { get; init; } = QuorumRule.StabilityPeriod;
 
     /// <summary>How long to wait for a new etcd process after a manifest change. The default is <see cref="HealthTimeout"/>.</summary>
     public TimeSpan RestartTimeout { get => field == TimeSpan.Zero ? HealthTimeout : field; init; }
 
     /// <summary>
-    /// How long to wait for etcd to exit after its manifest is removed. The kubelet rescans every 20 s, and gives a pod 30 s.
+    /// How long to wait for etcd to exit after its manifest is removed. The kubelet rescans the manifest folder every 20 s, and then gives
+    /// the pod 30 s to exit.
     /// </summary>
     public TimeSpan StopTimeout { get; init; } = MemberRestart.StopTimeout;
 
-    /// <summary>The pause between two observations.</summary>
+    /// <summary>The pause between two queries of the cluster's state while an operation is waiting.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 }

@@ -27,7 +27,10 @@ internal sealed class QuorumGuard(
     private readonly UnhealthyReasons _reasons = new(hosts);
     private ClusterView? _lost;
 
-    /// <summary>The crash back-off handler, for callers that keep waiting for a member after <see cref="WaitForRecoveryAsync"/>.</summary>
+    /// <summary>
+    /// Clears the kubelet's CrashLoopBackOff delay for a member's etcd. Exposed for callers that keep waiting for a member after
+    /// <see cref="WaitForRecoveryAsync"/> has returned.
+    /// </summary>
     public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
 
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
@@ -36,8 +39,10 @@ internal sealed class QuorumGuard(
     public async Task<HostEtcd> ObserveHostAsync(EtcdMember member, CancellationToken cancellationToken)
         => await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
 
-    /// <summary>Refuses when a check of <see cref="NextStartRule"/> fails for one of the members. Skips hosts that cannot be
-    /// reached.</summary>
+    /// <summary>
+    /// Runs one <see cref="NextStartRule"/> check on the host of each given member, and throws if the check fails on any host. Unreachable
+    /// hosts are skipped.
+    /// </summary>
     /// <exception cref="EtcdHostException">A check failed; nothing was changed.</exception>
     public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
     {
@@ -84,12 +89,12 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Disrupts members one at a time: first unhealthy members, then followers, then the leader. The first failure skips the remaining
-    /// members. If the quorum is already lost, all members are changed in parallel, because the change cannot reduce availability and may
-    /// restore the quorum. Members that become healthy again in the meantime are deferred and changed one at a time.
+    /// Restarts or stops members one at a time: first unhealthy members, then followers, then the leader. After a failure, the remaining
+    /// members are skipped. If the quorum is already lost, all members are changed in parallel instead, because that cannot reduce
+    /// availability and may restore the quorum. If the quorum returns meanwhile, the healthy members are changed one at a time again.
     /// </summary>
-    /// <param name="disrupt">Disrupts one member. A <see cref="QuorumGuardHook"/> passes its changes to
-    /// <see cref="BeginDisruptionAsync"/>.</param>
+    /// <param name="disrupt">Restarts or stops one member. Its changes reach <see cref="BeginDisruptionAsync"/> through a
+    /// <see cref="QuorumGuardHook"/>.</param>
     /// <param name="skipped">Called with each skipped member and the member whose failure caused the skip.</param>
     /// <param name="areCutOff">Whether the members are known to reject all connections. A member that cannot be queried then counts as
     /// unhealthy.</param>
@@ -146,7 +151,8 @@ internal sealed class QuorumGuard(
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
         }
 
-        // The quorum is checked before the member is changed at all, and again before each change that stops its etcd.
+        // Checks the quorum before the first change to the member. The quorum is checked again later, before each change that stops the
+        // member's etcd.
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
             await WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
@@ -236,9 +242,11 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>Removes a member of the topology from the member list. A healthy member is stopped first if the quorum allows it: an etcd
-    /// that is stopped finishes the requests it has accepted, while an etcd that is removed fails them with "raft: stopped", which clients
-    /// do not retry. If the removal then fails, the member is started again.</summary>
+    /// <summary>
+    /// Removes a member from etcd's member list. A healthy member is stopped first, if the quorum allows it. A stopped etcd finishes its
+    /// pending requests, whereas a removed etcd fails them with "raft: stopped", and clients do not retry. If the removal fails after the
+    /// stop, the member is started again.
+    /// </summary>
     /// <param name="id">The member's ID, in hex.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
     public async Task<ClusterView> RemoveAsync(EtcdMember member, string id, CancellationToken cancellationToken)
@@ -249,8 +257,8 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // The stopped member counts toward the quorum size until it is removed, so remove it quickly: do not wait for the stability period
-        // again, and use a short timeout.
+        // Remove the stopped member quickly, because it counts toward the quorum size until then. So use a short timeout, and do not wait
+        // again for the cluster to stay healthy for a while.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -303,8 +311,8 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Refuse to replace the CA file unless the member passes a health check, which uses the new CA. Such a member already runs with the
-        // new CA, and only its file is wrong.
+        // Replace a host's CA file only if the member passes a health check that uses the new CA. That proves that the member already runs
+        // with the new CA, and that only the file on its host is wrong.
         if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
@@ -320,12 +328,12 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Checks, during an upgrade to etcd 3.6, whether 3.6 can start with the member's data. The check stops the member and then starts it
-    /// with its new manifest.
+    /// Checks, before a member is upgraded to etcd 3.6, that its data has no keys from the etcd v2 API, because etcd 3.6 would not start
+    /// with them. The member is stopped for the check, and then started with its new manifest.
     /// </summary>
-    /// <param name="permit">The permit for the manifest change.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the member has v2 data, and runs with its old manifest
-    /// again.</exception>
+    /// <param name="permit">The quorum guard's permission to replace the member's manifest.</param>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the member has v2 keys. It was started again with its old
+    /// manifest.</exception>
     public async Task CheckV2StoreAsync(DisruptionPermit permit, CancellationToken cancellationToken)
     {
         if (!settings.ChecksV2Store || permit is not { RestartsEtcd: true, Before.Manifest: { } old, Change.Step: FileStep step })
@@ -335,7 +343,8 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // Use etcdutl from the new image if that is etcd 3.5, and otherwise from the old image.
+        // The v2 data check needs the etcdutl of etcd 3.5. Take it from the new manifest's image if that is 3.5, and otherwise from the old
+        // manifest's image.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -344,7 +353,8 @@ internal sealed class QuorumGuard(
             return;
         }
 
-        // If the v2 data check fails, the member is started with its old manifest. Verify first that such a start is safe.
+        // If the member turns out to have etcd v2 data, it is started again with its old manifest. So verify, before stopping the member,
+        // that starting it with that manifest is safe.
         EtcdMember member = permit.Member;
         if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
         {
@@ -387,13 +397,14 @@ internal sealed class QuorumGuard(
     {
         log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
-        // Observations from before the disruption must not count toward the stability period after it.
+        // Forget the earlier health checks. The cluster must stay healthy for the whole stability period after the restart, so time before
+        // the restart must not count.
         _observer.Reset();
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // Clear the kubelet's crash back-off now. The waits below would also clear it, but they may be skipped if the cluster has no
-            // quorum.
+            // Clear the kubelet's CrashLoopBackOff delay now, so that etcd starts at once. The code below that waits for etcd also clears
+            // the delay, but that code may be skipped if the cluster has no quorum.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -428,8 +439,8 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Waits until a restarted member's etcd process is running. Without a quorum a member cannot be healthy, so its process must then stay
-    /// up for the stability period: an etcd in a crash loop also runs for a moment.
+    /// Waits until a restarted member's etcd process is running. If the cluster has no quorum, no health check can confirm the start. In
+    /// that case, the process must keep running for the configured stability period, which rules out a crash loop.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     public async Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
@@ -557,22 +568,23 @@ internal sealed class QuorumGuard(
 
     private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.PollInterval);
 
-    // Most waits are short, so the first observations follow each other quickly.
+    // Returns the pause before the next poll. The first polls use a quarter of the normal interval, because most waits end quickly.
     private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
-    // Wake up as soon as the stability period ends.
+    // Returns the pause before the next poll. The pause is shortened if the cluster will have been healthy for the required stability
+    // period before then.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
-    // Waits until the cluster has a quorum again, or until IsLost confirms the loss. A short loss does not count, because a leader election
-    // takes a second or two.
+    // Waits until the cluster either has a quorum or is confirmed to have lost it (IsLost). A missing quorum is not confirmed at once,
+    // because a leader election causes the same symptom for a second or two.
     private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => StartPoll(TimeSpan.MaxValue).UntilAsync(
             () => _observer.ObserveAsync(members, cancellationToken),
             view => view.Quorum.HasQuorum != false || IsLost(view),
             cancellationToken);
 
-    // Observe repeatedly, because a busy member may miss a single health check.
+    // Checks whether the member is healthy. Retries for a while, because a busy member may miss a single health check.
     private async Task<bool> IsHealthyAsync(EtcdMember member, ClusterView view, CancellationToken cancellationToken)
     {
         Poll poll = StartPoll(settings.StabilityPeriod);
@@ -586,8 +598,9 @@ internal sealed class QuorumGuard(
         bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
-    // Checks whether the quorum has returned while members are being changed in parallel. If it has, a member that may be healthy must not
-    // be disrupted. Each call uses its own observer, because this method runs concurrently for all members.
+    // Used while all members are changed in parallel after a quorum loss. Returns true if the quorum is back and this member may be
+    // healthy, in which case the member must not be restarted now. Each call creates its own ClusterObserver, because calls run
+    // concurrently.
     private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
@@ -620,8 +633,9 @@ internal sealed class QuorumGuard(
     private static EtcdTimeoutException RestartTimedOut(EtcdMember member, TimeSpan limit, string why)
         => new(EtcdError.MemberRestartTimeout, member.Name, limit.TotalSeconds, why) { Subject = member };
 
-    // The cluster must stay healthy for the whole stability period. A bad manifest may fail only at the first write, and a restarted
-    // kubelet stops pods that have no manifest a few seconds after its start.
+    // Waits until the cluster has been healthy for the whole configured stability period. One successful health check is not enough,
+    // because some failures come late: a bad manifest may fail only at the first write, and a restarted kubelet takes a few seconds to stop
+    // pods that have no manifest.
     private async Task<ClusterView> WaitUntilHealthyAsync(
         ClusterView before, EtcdMember member, long changedAt, CancellationToken cancellationToken, bool isOldManifest = false)
     {
@@ -667,7 +681,8 @@ internal sealed class QuorumGuard(
         }
     }
 
-    // A member that has left the member list is not reported as unhealthy, so the health check alone would miss the loss.
+    // Throws if etcd's member list changed during a restart. The health check alone would miss a member that was removed, because it checks
+    // only the members that are still listed.
     private static void RequireSameMembers(EtcdQuorum before, EtcdQuorum now, EtcdMember member)
     {
         if (before.IsMemberListKnown && now.IsMemberListKnown
@@ -679,8 +694,8 @@ internal sealed class QuorumGuard(
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
     }
 
-    // Checks whether the member's old manifest can be restored. That is unsafe if a different member is unhealthy, because the quorum may
-    // then depend on this member. It is impossible if the cluster already runs a newer etcd minor version than the old manifest's image.
+    // Checks whether the member's old manifest can be restored. Restoring it restarts the member, which is unsafe while another member is
+    // unhealthy. Restoring it is impossible if the old manifest has an older etcd minor version than the cluster now runs.
     private async Task<bool> CanRollBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = permit.Member;
@@ -691,14 +706,14 @@ internal sealed class QuorumGuard(
 
         var restart = new Disruption(EtcdQuorumStep.Restart, member);
 
-        // Retry for a while, because a leader election may be in progress.
+        // Repeat the safety check for a while, because a leader election can make the cluster look unhealthy for a moment.
         Poll poll = StartPoll(settings.StabilityPeriod);
         do
         {
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
             {
-                // The kubelet has not restarted etcd yet, so restoring the old manifest disrupts nothing.
+                // The old etcd process is still running, so restoring the old manifest causes no restart and is safe.
                 return true;
             }
 

@@ -28,13 +28,13 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Remember the state of etcd on the host. Unless the host has no etcd process, manifest or data, it is queried again just before a
-    // disruptive change.
+    // Save the state of etcd on the host. The state is queried again just before a change that stops or restarts etcd, unless the host had
+    // no etcd process, manifest or data.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        // Starting the kubelet also starts the etcd manifest that is already on the host, so check that starting etcd is safe.
+        // Starting the kubelet also starts etcd if the host already has an etcd manifest. So check that it is safe to start etcd.
         if (_seen is { Manifest: not null } and ({ Own.Count: 0 } or { IsKubeletRunning: false })
             && changes.Any(c => c.Step.Effect == StepEffect.RestartsKubelet))
         {
@@ -82,8 +82,8 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         }
     }
 
-    // The kubelet restarts a pod when the manifest's content changes, not its owner or mode. A CA file is disruptive only if it replaces a
-    // different CA.
+    // Checks whether a change can interrupt a running etcd. A manifest change counts only if the content changes, because the kubelet
+    // ignores the file's owner and mode. Writing a CA file counts only if it replaces a different CA.
     private static bool Disrupts(StepChange change) => change.Step.Effect switch
     {
         StepEffect.None => false,

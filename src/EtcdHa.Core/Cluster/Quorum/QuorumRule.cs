@@ -4,12 +4,17 @@ using static EtcdHa.EtcdQuorumReason;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Decides whether a disruption of a running cluster is safe. Unknown state counts as unsafe.</summary>
-/// <remarks>The arithmetic is etcd's own for membership changes (server/etcdserver: mayAddMember, mayRemoveMember).</remarks>
+/// <summary>
+/// Decides whether it is safe to stop, restart, add or remove members of a running cluster. An unknown state counts as unsafe.
+/// </summary>
+/// <remarks>
+/// The quorum calculation is the same as etcd's for membership changes (server/etcdserver: mayAddMember, mayRemoveMember).
+/// </remarks>
 internal static class QuorumRule
 {
     /// <summary>
-    /// The stability period between two disruptions. etcd also counts a peer as connected only after this time (HealthInterval).
+    /// How long the cluster must be stable before the next member is stopped, restarted, added or removed. etcd waits equally long before
+    /// it counts a peer as connected (HealthInterval).
     /// </summary>
     public static readonly TimeSpan StabilityPeriod = TimeSpan.FromSeconds(5);
 
@@ -48,7 +53,7 @@ internal static class QuorumRule
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
             && Decide(new Disruption(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
 
-    // The first matching condition decides.
+    // The conditions below are tested in order. The first condition that matches decides whether to allow the action, wait or deny it.
     private static Evaluation Evaluate(Disruption disruption, ClusterView view, Numbers numbers, TimeSpan stabilityPeriod)
     {
         EtcdQuorum cluster = view.Quorum;
@@ -93,8 +98,8 @@ internal static class QuorumRule
     private static bool IsStart(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Restart
         && disruption.In(view).All(m => m.ServingState == EtcdServingState.NotServing);
 
-    // While the CORRUPT alarm is active, a healthy member may be removed only if its data differs from the majority's. The members with
-    // good data are needed to identify the corrupt copy.
+    // While the CORRUPT alarm is active, a healthy member may be removed only if its data differs from the data of the majority. The
+    // members with good data must stay, because they are needed to identify the corrupt member.
     private static bool IsRemovalOfCorruptMember(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Remove
         && disruption.In(view).Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
             .All(m => disruption.DivergentMembers?.Contains(m.Name) == true);
@@ -107,8 +112,8 @@ internal static class QuorumRule
     private static Evaluation Deny(EtcdQuorumReason reason, string text, string remedy)
         => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
 
-    // A kubelet that is not running cannot stop or start a pod. With several etcd processes on a host, it is unclear which one a manifest
-    // change would stop.
+    // Checks that the members' hosts can carry out a stop or restart. A kubelet that is not running cannot stop or start a pod. With
+    // several etcd processes on a host, it is unclear which process a manifest change would stop.
     private static Evaluation? OfHosts(Disruption disruption, ClusterView view) => disruption.Members
         .Where(m => disruption.MakesUnavailable && view.Hosts.ContainsKey(m.Name))
         .Select(m => (m.Name, Host: view.Hosts[m.Name]))
@@ -131,12 +136,12 @@ internal static class QuorumRule
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
         return disruption.Step switch
         {
-            // A voter that was added but has not started raises the quorum without being healthy. As an exception, etcd allows adding a
-            // second member to a single-member cluster.
+            // A new voter increases the number of members needed for quorum, but is not healthy until it has started. As an exception, etcd
+            // allows adding a second member to a single-member cluster.
             EtcdQuorumStep.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
             EtcdQuorumStep.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 
-            // A promoted learner raises the quorum even if it is down.
+            // Promoting a learner increases the number of voters, and so the number needed for quorum, even if the learner is down.
             EtcdQuorumStep.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.IsHealthy), voters + learners.Length),
             _ => new(disruption, remaining, voters),
         };

@@ -30,8 +30,8 @@ internal static class RestartRule
             return null;
         }
 
-        // Refuse an etcd minor version that is older than the data's, but only if the data's version is certain. While one member's version
-        // is unknown, the cluster version may still be the older one.
+        // Refuse to start an etcd minor version that is older than the version of the stored data, but only if the data's version is
+        // certain. If a member has not reported its version, the data may still be in the older format.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)

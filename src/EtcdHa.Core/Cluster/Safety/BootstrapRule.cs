@@ -13,8 +13,8 @@ internal static class BootstrapRule
         InspectedHost[] empty = [.. facts.WithoutData];
         InspectedHost[] startable = request.Operation switch
         {
-            // These commands write no manifest, but they may fix whatever keeps an existing manifest from starting. So only hosts that
-            // already have a manifest or a running etcd count.
+            // These commands write no manifest, so they cannot start etcd on a host that has none. They can, however, fix the problem that
+            // keeps an existing manifest from starting. So consider only hosts that have a manifest or a running etcd.
             CopyFiles or ReplaceFiles or ConfigureKubelet or RenewCertificates => [.. empty.Where(h => h.Etcd.MayRun)],
             Stop when request.Targets.All(target => empty.Any(h => h.Member == target)) => [],
             AddMember or RemoveMember or RepairMember when facts.MemberList is not null => [],
@@ -35,7 +35,8 @@ internal static class BootstrapRule
     /// log, so such a member must be removed and added again with a new ID.</summary>
     public static EtcdHaException? OfMember(ClusterFacts facts, ChangeRequest request)
     {
-        // A member publishes its client URLs at its first start. A member without client URLs is still being bootstrapped.
+        // A member that has never started has no data to lose, so skip it. Such a member has no client URLs in etcd's member list, because
+        // a member publishes them at its first start.
         InspectedHost? lost = facts.WithoutData.FirstOrDefault(
             h => request.IsTarget(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         return facts.IsBootstrapped && request.Operation is Install && lost is not null
@@ -44,12 +45,14 @@ internal static class BootstrapRule
             : null;
     }
 
-    // If the file system is merely not mounted, the data is not lost, and the advice to restore or repair would be wrong.
+    // Returns an error if a host has no etcd data only because a file system is not mounted. The data is not lost in that case, so the
+    // usual advice to restore or repair would be wrong.
     private static EtcdHostException? NotMounted(IEnumerable<InspectedHost> hosts)
         => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
-    // Checks whether this host's manifest could bootstrap a new cluster with other empty hosts. A manifest from the bootstrap lists only
-    // the original members, so it may need fewer members for a quorum than the current cluster does.
+    // Checks whether this host's manifest could bootstrap a new cluster together with other hosts that have no etcd data. The manifest of
+    // an original member does not list members that were added later. It may therefore reach a quorum with fewer members than the current
+    // cluster needs.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
     {
         if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] != InitialClusterState.New)

@@ -51,7 +51,10 @@ internal sealed record StagedFacts(string Path)
         = new Dictionary<(string, string), PlacedCertificate>();
 }
 
-/// <summary>Everything that the safety rules decide on: the workstation's state, the reachable hosts and etcd's member list.</summary>
+/// <summary>
+/// The input of the safety checks that run before a change: the workstation's state, the state of the reachable hosts, and etcd's member
+/// list.
+/// </summary>
 /// <param name="Hosts">The hosts that could be inspected.</param>
 internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
 {
@@ -65,8 +68,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     public bool HasCommittedData { get; init; }
 
     /// <summary>
-    /// The members, as <c>name at URL</c>, that are not in the topology but are running or have the cluster's data. They are searched for
-    /// only if the member list is unavailable.
+    /// The members that are missing from the topology, although they are running or have the cluster's data. Each is formatted as
+    /// <c>name at URL</c>. The list is filled only if etcd's member list is unavailable.
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 
@@ -90,7 +93,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     public IEnumerable<InspectedHost> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
 
-    /// <summary>The hosts that would start without the data of a current member.</summary>
+    /// <summary>The hosts that have no etcd data, or whose data belongs to no current member of the cluster.</summary>
     public IEnumerable<InspectedHost> WithoutData => Hosts.Where(h => RoleOf(h) switch
     {
         HostRole.Member => MemberList?.All(entry => entry.Id != h.MemberId) == true,
@@ -139,7 +142,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         ? HasToken(host) || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
         : host.Etcd.Settings?["name"] == host.Member.Name);
 
-    // The token stays in the manifests when members are added or removed, so it also identifies a cluster whose ID cannot be computed.
+    // Checks whether the host's etcd has the topology's initial-cluster-token. The token does not change when members are added or removed,
+    // so it identifies the cluster even if the cluster ID can no longer be computed.
     private bool HasToken(InspectedHost host) => host.Etcd.Settings is EtcdCommandLine settings
         && settings[MemberArguments.InitialClusterToken] == Topology.InitialClusterToken
         && (EtcdIds.AreUnique(Topology) || (settings["name"] == host.Member.Name && TrustsStagedCa(host) != false));

@@ -5,10 +5,12 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// </summary>
 internal enum ClusterOperation
 {
-    /// <summary>Changes nothing that etcd uses: pulls an image, breaks a lock, removes the backup timer.</summary>
+    /// <summary>
+    /// A command that changes nothing that etcd uses, such as pulling an image, breaking a lock or removing the backup timer.
+    /// </summary>
     Auxiliary,
 
-    /// <summary>Writes manifests, and everything that they need.</summary>
+    /// <summary>A command that writes static pod manifests and the files that the manifests depend on.</summary>
     Install,
 
     /// <summary>Copies certificates and kubeadm configurations from the staging folder.</summary>
@@ -24,7 +26,9 @@ internal enum ClusterOperation
 
     ScheduleBackups,
 
-    /// <summary>Starts or restarts members with the manifests that they have, or runs maintenance through etcd's API.</summary>
+    /// <summary>
+    /// A command that starts or restarts members without changing their manifests, or that runs maintenance through etcd's API.
+    /// </summary>
     Operate,
 
     /// <summary>Stops or uninstalls some members.</summary>

@@ -11,7 +11,8 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal static class FreshnessRule
 {
     /// <summary>
-    /// Refuses every command if the topology has an outdated cluster ID. This happens after a restore, which gives the cluster a new ID.
+    /// Refuses every command if the topology has an outdated cluster ID. The ID becomes outdated after a restore, which gives the cluster a
+    /// new ID.
     /// </summary>
     public static EtcdHaException? OfClusterId(ClusterFacts facts, ChangeRequest request)
     {
@@ -68,8 +69,9 @@ internal static class FreshnessRule
             : [];
     }
 
-    // Compare the certificates of all hosts, not only of the members that the command changes. A member that is being repaired has no newer
-    // certificate on its own host, so it would otherwise get an outdated key.
+    // Compares the staging folder's certificates with those on all hosts, not only on the hosts that the command changes. The host of a
+    // member under repair has no newer certificate. If only that host were checked, an outdated staging folder would go unnoticed, and the
+    // member would get an outdated key.
     private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
     {
         bool issuesNewOnes = operation is RenewCertificates or RotateCa;
@@ -92,9 +94,9 @@ internal static class FreshnessRule
                 || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // Finds settings that someone else changed on the hosts. A setting that equals the staging folder's copy of the topology was already
-    // applied, so a different value on a host is newer. A setting that differs from that copy is the operator's own edit, and is not
-    // reported.
+    // Finds settings that someone else changed on the hosts. The staging folder has a copy of the topology that was last applied. If a
+    // setting is the same in the given topology and in that copy, but differs on a host, then someone else changed it. If a setting differs
+    // from the copy, the user edited it, so it is not reported.
     private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
@@ -125,13 +127,13 @@ internal static class FreshnessRule
     {
         Auxiliary or Restore => [],
 
-        // Check only the member names. These commands compare the peer URLs themselves, because they can resume an interrupted member
-        // change.
+        // For membership changes, check only the member names here. These commands compare the peer URLs themselves, because a peer URL may
+        // differ when they resume an interrupted change.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
             .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
-        // These commands write no member list to the hosts, so only the members that they work on must match the topology's names and
-        // addresses.
+        // The commands below do not write a member list to the hosts. So only the members that they work on must have the same name and
+        // address as in the topology.
         Operate or Stop or UninstallCluster or ConfigureKubelet
             => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
         _ => MemberDifferences(facts),

@@ -22,8 +22,8 @@ internal sealed partial record InspectedHost(
     public string? KubeadmConfig { get; init; }
 
     /// <summary>
-    /// The members that the host's configuration lists. Commands keep the list in kubeadmcfg.yaml up to date; a manifest keeps the list
-    /// from the member's first start.
+    /// The members in the host's initial-cluster setting. The setting is read from kubeadmcfg.yaml, which EtcdHa keeps up to date. Without
+    /// that file, it is read from the manifest, which lists the members as of this member's first start.
     /// </summary>
     public IEnumerable<(string Name, string PeerUrl)> KnownMembers
         => InitialClusterEntry().Matches(KubeadmConfig ?? Etcd.Settings?["initial-cluster"] ?? "")
@@ -40,7 +40,10 @@ internal sealed partial record InspectedHost(
 
     public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
-    /// <summary>The etcd version of a running or stopped member. A manifest whose etcd fails to start is ignored.</summary>
+    /// <summary>
+    /// The etcd version in the manifest of a running or deliberately stopped member. Null if the manifest is active but etcd is not
+    /// running.
+    /// </summary>
     public Version? Version
         => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is { } manifest ? RestartRule.VersionOf(manifest) : null;
 

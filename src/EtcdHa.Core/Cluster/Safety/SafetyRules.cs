@@ -5,9 +5,10 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <summary>Decides whether a command may change a cluster at all, before it makes its first change.</summary>
 internal static class SafetyRules
 {
-    /// <summary>Returns the first reason to refuse the request; null if there is none.</summary>
+    /// <summary>Returns the error of the first safety rule that forbids the requested change; null if no rule forbids it.</summary>
     /// <remarks>
-    /// Causes are checked before their symptoms. For example, an interrupted restore also looks like another cluster's data.
+    /// The rules are ordered so that the error names the root cause. For example, the rule for an interrupted restore comes first, because
+    /// such a restore also makes a host's data look like another cluster's.
     /// </remarks>
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
         => UnfinishedRule.OfRestore(facts, request)
@@ -20,8 +21,9 @@ internal static class SafetyRules
             ?? FreshnessRule.OfContent(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
 
-    // Applies NextStartRule before the command changes anything. The quorum guard checks each member only just before it stops or starts,
-    // which is too late for commands that make other changes first or that work on several members in turn.
+    // Checks, before the command changes anything, that each member's next start would be safe (NextStartRule). The quorum guard repeats
+    // this check just before it stops or starts a member. That alone would be too late, because the command may have changed other things
+    // by then.
     private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)
     {
         NextStartRule.Check? check = request.Operation switch

@@ -23,16 +23,16 @@ internal static class UnfinishedRule
             return false;
         }
 
-        // Hosts that were considered lost may have come back. If enough of them have the data from before the restore to form a quorum, the
-        // restore no longer counts as in progress: those members can be started instead.
+        // Hosts that were considered lost may have come back with their data from before the restore. If those hosts are enough for a
+        // quorum, their members can simply be started, so the restore no longer counts as in progress.
         string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
         return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
             .Any(group => group.Count() >= facts.Quorum);
     }
 
     /// <summary>
-    /// Returns the hosts that still have a restore's working files, although the cluster has a quorum and all these hosts have their
-    /// manifests. The files hold a full copy of the data.
+    /// Returns the hosts that still have the working files of a finished restore. Those files hold a full copy of the etcd data. A restore
+    /// counts as finished if the cluster has a quorum and all of these hosts have their manifests.
     /// </summary>
     public static IReadOnlyList<InspectedHost> WithFinishedRestore(ClusterFacts facts)
     {
@@ -59,15 +59,16 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
-        // If the staging folder of an unfinished CA rotation is lost, only a new rotation can recover. The operator must request it
-        // explicitly, because a lost folder looks like a mistyped path, and the first rotation can then be neither finished nor undone.
+        // If the staging folder of an unfinished CA rotation is lost, the only way to recover is a new rotation. The operator must request
+        // that with -AbandonUnfinished, because the folder may only seem lost due to a mistyped path. An abandoned rotation can be neither
+        // finished nor undone.
         if (request.MayAbandonRotation)
         {
             return null;
         }
 
-        // The staging folder of an unfinished CA rotation always has the certificates that the hosts currently need, so most commands are
-        // allowed with that folder.
+        // During an unfinished CA rotation, most commands are allowed if they use the staging folder in which the rotation was started.
+        // That folder always has the certificates that the hosts currently need.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
@@ -91,18 +92,20 @@ internal static class UnfinishedRule
             return Unfinished(facts, "upgrade", finish, "Update-EtcdCluster -Undo");
         }
 
-        // etcd raises the cluster version when the last member with the old version leaves. There is no rollback after that.
+        // An upgrade can be rolled back only while a member still has the old etcd version. When the last such member leaves, etcd raises
+        // the cluster version. So allow the command only if such a member remains, or if the operator specified -FinishUpgrade.
         Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
         bool keepsRollback = facts.Members.Any(h => !request.IsTarget(h.Member) && h.Version is { } version && version != desired);
         return keepsRollback || request.MayFinishUpgrade ? null
             : Unfinished(
-                facts, "upgrade", $"{finish} (or, if the member is lost, this command with -FinishUpgrade)", "Update-EtcdCluster -Undo");
+                facts, "upgrade", $"{finish} (or, if the member is lost, repeat the current command with -FinishUpgrade)",
+                "Update-EtcdCluster -Undo");
     }
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
     {
-        // Allow these commands: they finish or undo an interrupted change of their own member, and check for interrupted changes of other
-        // members themselves.
+        // Allow these commands even if a membership change was interrupted. Each of them can finish or undo the change of the member that
+        // it targets, and does its own check for interrupted changes of other members.
         if (operation is AddMember or RemoveMember or RepairMember or Restore)
         {
             return null;

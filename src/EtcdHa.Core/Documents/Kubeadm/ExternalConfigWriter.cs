@@ -11,13 +11,13 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 /// </summary>
 internal static class ExternalConfigWriter
 {
-    /// <summary>The path of the CA certificate on a control-plane host, as in the kubeadm guide.</summary>
+    /// <summary>kubeadm's default path of the etcd CA certificate on a control plane host.</summary>
     public const string DefaultCaFile = EtcdTopology.DefaultCertificatesDirectory + "/etcd/ca.crt";
 
-    /// <summary>The path of the client certificate, as in the kubeadm guide.</summary>
+    /// <summary>kubeadm's default path of the API server's etcd client certificate.</summary>
     public const string DefaultCertFile = EtcdTopology.DefaultCertificatesDirectory + "/apiserver-etcd-client.crt";
 
-    /// <summary>The path of the client certificate's key, as in the kubeadm guide.</summary>
+    /// <summary>kubeadm's default path of the private key for the API server's etcd client certificate.</summary>
     public const string DefaultKeyFile = EtcdTopology.DefaultCertificatesDirectory + "/apiserver-etcd-client.key";
 
     /// <summary>Validates the values and returns the document. No file is written.</summary>

@@ -34,8 +34,8 @@ internal static partial class KubeadmConfigImport
     }
 
     /// <summary>
-    /// Combines per-member configurations from any source into a topology. The caller must check whether the topology's manifests differ
-    /// from the original manifests.
+    /// Combines the members' kubeadm configurations into one topology. The caller must check whether the manifests generated from that
+    /// topology differ from the members' existing manifests.
     /// </summary>
     /// <exception cref="EtcdTopologyException">The same errors as <see cref="Read"/>, except those for malformed files.</exception>
     public static ValidatedTopology Join(IReadOnlyList<KubeadmConfigFile> files)
@@ -83,7 +83,8 @@ internal static partial class KubeadmConfigImport
         return match.Groups[1].Value;
     }
 
-    // Keep the files' API version, unless the caller specified a Kubernetes version whose kubeadm does not support it.
+    // Returns the kubeadm API version of the imported file. Returns null, with a warning, if the caller specified a Kubernetes version
+    // whose kubeadm does not support that API version.
     private static string? ApiVersion(KubeadmConfigFile file, string version, bool isGiven, List<string> warnings)
     {
         string api = file.Config.ApiVersion;
@@ -142,14 +143,15 @@ internal static partial class KubeadmConfigImport
         };
     }
 
-    // Returns the items that have the same name and values in every member's file.
+    // Returns the list items, such as extra arguments, that have the same name and values in every member's kubeadm configuration.
     private static T[] SharedItems<T>(KubeadmMember[] members, Func<KubeadmMember, IEnumerable<T>> list, Func<T, string> name)
     {
         ILookup<string, T>[] all = [.. members.Select(m => list(m).ToLookup(name))];
         return [.. list(members[0]).Where(item => all.All(l => l[name(item)].SequenceEqual(all[0][name(item)])))];
     }
 
-    // Returns the common suffix of the lists. The SANs that all members share come last in each member's list.
+    // Returns the items that all the given lists end with. This finds the SANs that all members share, because those come last in each
+    // member's list.
     private static string[] CommonSuffix(IEnumerable<IReadOnlyList<string>> lists)
     {
         IReadOnlyList<string>[] all = [.. lists];
@@ -175,8 +177,9 @@ internal static partial class KubeadmConfigImport
         foreach (KubeadmConfigFile file in files.Where(f => f.Config.NodeName is null || f.Config.AdvertiseAddress is null))
         {
             warnings.Add(
-                $"{file.Source}: InitConfiguration lacks the node name or the advertise address. kubeadm then uses those of the machine "
-                + "it runs on, also in the certificates (kubernetes/website#31287). The topology uses the values from initial-cluster.");
+                $"{file.Source}: InitConfiguration lacks the node name or the advertise address. kubeadm would put the name or address "
+                + "of the machine that it runs on into the certificates (kubernetes/website#31287). "
+                + "The topology uses the member's name and address from initial-cluster instead.");
         }
 
         string[] missing = [.. topology.Members.Select(m => m.Name).Except(members.Select(m => m.Name))];

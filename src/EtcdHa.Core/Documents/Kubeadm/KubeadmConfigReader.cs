@@ -124,7 +124,8 @@ internal sealed class KubeadmConfigReader
         }
     }
 
-    // The map in v1beta1 to v1beta3 is sorted by name, as in kubeadm's conversion. The list in v1beta4 keeps its order.
+    // Reads extraArgs. In v1beta1 to v1beta3, extraArgs is a map, which is sorted by name as kubeadm does. In v1beta4, it is a list, which
+    // keeps its order.
     private EtcdNameValue[] ExtraArgs(YamlMapReader local) => _fields.ApiVersion == KubeadmApiVersions.WithLists
         ? [.. local.Maps("extraArgs", "extra argument", TopologyFileFields.NameValue)
             .Select(a => new EtcdNameValue(a.RequiredText("name"), a.Text("value") ?? ""))]

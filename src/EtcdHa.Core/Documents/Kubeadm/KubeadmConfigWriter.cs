@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>
-/// Writes a member's kubeadm configuration in the topology's API version. As in the kubeadm guide, there are two documents:
+/// Writes a member's kubeadm configuration in the topology's API version. As in the kubeadm HA etcd guide, there are two documents:
 /// InitConfiguration with the member's name and address, and ClusterConfiguration with <c>etcd.local</c>. Without InitConfiguration,
 /// kubeadm puts the name and address of the machine it runs on into every member's certificates (kubernetes/website#31287). Layout, order
 /// and quoting follow the guide: four spaces per level, and list items at the indentation of their parent.
@@ -70,7 +70,8 @@ internal static class KubeadmConfigWriter
         }
     }
 
-    // Writes ClusterConfiguration. No check is needed here: topology validation has rejected settings that the kubeadm API version lacks.
+    // Writes the ClusterConfiguration document. The settings are not checked here, because topology validation has already rejected any
+    // setting that the kubeadm API version does not support.
     private static void Cluster(YamlLines yaml, KubeadmEtcdConfig config)
     {
         Head(yaml, config.ApiVersion, "ClusterConfiguration");

@@ -46,7 +46,8 @@ internal sealed record KubeadmEtcdConfig
     public IReadOnlyList<string> PeerCertSans { get; init; } = [];
 
     /// <summary>
-    /// The extra arguments in the order of the file or of the kubeadm guide. kubeadm uses <see cref="ConvertedExtraArgs"/>.
+    /// The extra etcd arguments in their original order: as read from the kubeadm file, or as listed in the kubeadm HA etcd guide. For the
+    /// order in which kubeadm applies them, see <see cref="ConvertedExtraArgs"/>.
     /// </summary>
     public IReadOnlyList<EtcdNameValue> ExtraArgs { get; init; } = [];
 

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 /// <summary>The member that a kubeadm configuration file describes, with the etcd arguments that map to topology fields.</summary>
 internal sealed class KubeadmMember
 {
-    /// <summary>The etcd arguments that are generated from the topology.</summary>
+    /// <summary>The names of the etcd arguments whose values EtcdHa generates from the topology.</summary>
     private static readonly string[] GeneratedArguments =
     [
         "initial-cluster", "initial-cluster-state", MemberArguments.InitialClusterToken, "name", "listen-peer-urls", "listen-client-urls",
@@ -70,7 +70,7 @@ internal sealed class KubeadmMember
 
     public string? Token => Argument(MemberArguments.InitialClusterToken);
 
-    /// <summary>The arguments that have no corresponding topology field.</summary>
+    /// <summary>The member's extra etcd arguments, except those that are represented by a topology field.</summary>
     public IReadOnlyList<EtcdNameValue> OwnArguments =>
         [.. _file.Config.ExtraArgs.Where(
             a => !GeneratedArguments.Contains(a.Name) && !(a.Name == EtcdFlags.ListenMetricsUrls && Metrics is not null))];
@@ -111,16 +111,17 @@ internal sealed class KubeadmMember
         }
     }
 
-    // Returns a warning for values that are common in manually built or expanded clusters, but that a topology does not generate.
+    // Returns a warning if an etcd argument has a harmless value that differs from the value that EtcdHa generates; otherwise null. Such
+    // values are common in clusters that were built or expanded manually.
     private static string? HarmlessDifferenceWarning(string name, string[] values, string expected) => name switch
     {
         "initial-cluster-state" when values is ["existing"] => "is 'existing'. etcd uses this setting only on a member's first start.",
         "listen-client-urls" or "listen-peer-urls" when values is [var only]
             && MemberUrl.Parse(only) is { Host: "0.0.0.0" or "::" } url && MemberUrl.Parse(expected)! with { Host = url.Host } == url
-            => $"is {only}. etcd will listen only on {expected}, as in the kubeadm guide.",
+            => $"is {only}. etcd will listen only on {expected}, as in the kubeadm HA etcd guide.",
         "listen-client-urls" when values.Contains(expected) && values.Where(v => v != expected).ToArray() is [_, ..] others
             && others.All(o => MemberUrl.Parse(o)?.Host is "127.0.0.1" or "::1" or "localhost")
-            => $"also includes {string.Join(" and ", others)}. etcd will listen only on {expected}, as in the kubeadm guide.",
+            => $"also includes {string.Join(" and ", others)}. etcd will listen only on {expected}, as in the kubeadm HA etcd guide.",
         _ => null,
     };
 

@@ -15,7 +15,9 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
     public static ObservedExternalEtcd Read(string text, string source)
         => new([.. ListsOf(text, source).Take(1).SelectMany(Values)]);
 
-    /// <summary>Replaces the endpoints in the text. Everything else is preserved byte for byte.</summary>
+    /// <summary>
+    /// Replaces the external etcd endpoints in the text of a kubeadm ClusterConfiguration. Everything else is preserved byte for byte.
+    /// </summary>
     /// <returns>The new text, or null if the text has no endpoints or does not list them one per line.</returns>
     public static string? With(string text, string source, IReadOnlyList<string> endpoints)
     {

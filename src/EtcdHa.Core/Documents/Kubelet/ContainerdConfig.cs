@@ -20,7 +20,9 @@ internal sealed record ContainerdConfig(
     /// <summary>The registry setting <c>config_path</c>: directories separated by colons. Null if it is not set.</summary>
     public string? RegistryConfigPath { get; init; }
 
-    /// <summary>The registries in <c>registry.mirrors</c>, separated by spaces. Null if there are none.</summary>
+    /// <summary>
+    /// The registries that containerd's <c>registry.mirrors</c> setting lists, separated by spaces. Null if there are none.
+    /// </summary>
     public string? InlineMirrors { get; init; }
 
     /// <summary>Parses a configuration file or the output of <c>containerd config dump</c>. Returns null if it is not valid TOML.</summary>
@@ -33,7 +35,8 @@ internal sealed record ContainerdConfig(
 
         long version = Find(config, "version") as long? ?? 1;
 
-        // The plugin's name depends on the format version. containerd ignores settings under another version's name.
+        // The name of the CRI plugin depends on the version of containerd's configuration format. Look only under that name, because
+        // containerd ignores settings under the other names.
         object? plugin = Find(config, "plugins", version switch { 1 => "cri", 2 => Cri, _ => CriRuntime });
         string name = Find(plugin, "containerd", "default_runtime_name") as string ?? "runc";
         object? runtime = Find(plugin, "containerd", "runtimes", name);

@@ -6,9 +6,10 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// Writes the KubeletConfiguration: the fields from the kubeadm guide in the guide's order, then any additional settings. Authentication
-/// and authorization are disabled because their defaults need an API server: <c>no client provided, cannot use webhook authentication</c>
-/// (kubernetes/kubernetes#68939). This is safe only because the kubelet listens on 127.0.0.1.
+/// Writes the KubeletConfiguration: the fields from the kubeadm HA etcd guide in the guide's order, then any additional settings.
+/// Authentication and authorization are disabled because their defaults need an API server:
+/// <c>no client provided, cannot use webhook authentication</c> (kubernetes/kubernetes#68939). This is safe only because the kubelet
+/// listens on 127.0.0.1.
 /// </summary>
 internal static class KubeletConfiguration
 {
@@ -25,7 +26,7 @@ internal static class KubeletConfiguration
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static void Check(string setting) => KubeletFields.Check(new EtcdKubeletOptions { Settings = setting });
 
-    /// <summary>Checks whether the settings disable a field that is enabled by default.</summary>
+    /// <summary>Checks whether the user's kubelet settings set a KubeletConfiguration field to false.</summary>
     public static bool TurnsOff(string? setting, string field)
         => KubeletFields.Parse(setting)[field] is JsonValue value && value.GetValueKind() == JsonValueKind.False;
 }

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// Generates the files for the first step of the kubeadm guide: a standalone kubelet that runs only static pods, before any control plane
-/// exists. Up to Kubernetes 1.26, the guide uses a drop-in with flags. Since 1.27, it uses a drop-in and a KubeletConfiguration.
+/// Generates the configuration files of a standalone kubelet, which runs only static pods and needs no control plane. The files follow the
+/// kubeadm HA etcd guide: a systemd drop-in with flags up to Kubernetes 1.26, and a drop-in with a KubeletConfiguration since 1.27.
 /// </summary>
 internal static partial class KubeletFiles
 {
@@ -20,11 +20,13 @@ internal static partial class KubeletFiles
 
             """.ReplaceLineEndings("\n");
 
-    /// <summary>Returns the kubelet's arguments in the order of the kubeadm guide.</summary>
+    /// <summary>Returns the kubelet's arguments in the order of the kubeadm HA etcd guide.</summary>
     public static IReadOnlyList<string> Arguments(KubeletOptions options, KubeletSettings settings)
         => settings.HasConfigFile ? ["--config=" + options.ConfigPath] : [.. Flags(options, settings)];
 
-    /// <summary>Returns an argument from the drop-in. If the running kubelet has this argument, the drop-in is in effect.</summary>
+    /// <summary>
+    /// Returns a kubelet argument that EtcdHa's systemd drop-in sets. If the running kubelet has this argument, the drop-in is in effect.
+    /// </summary>
     public static string IdentifyingArgument(KubeletOptions options, KubeletSettings settings)
         => Arguments(options, settings).First(a => !a.StartsWith("--address", StringComparison.Ordinal));
 
@@ -35,8 +37,8 @@ internal static partial class KubeletFiles
     /// <returns>The names of flags, directives and fields. Values are never returned, because they may be secrets.</returns>
     public static IEnumerable<string> DroppedSettings(string old, KubeletOptions options, KubeletSettings settings)
     {
-        // Ignore hyphens and case, so that a kubelet flag (--cgroup-driver) matches its configuration field (cgroupDriver). Flags without
-        // such a field are listed in "known" below.
+        // Ignore hyphens and case, so that a kubelet flag (--cgroup-driver) matches its configuration field (cgroupDriver). The array
+        // "known" below adds the flags that have no field of the same name.
         static string Plain(string name) => name.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
         string desired = DropIn(options, settings) + Configuration(options, settings);
         string[] known = ["config", "podmanifestpath", "allowprivileged", "containerruntime", .. Names(desired).Select(Plain)];
@@ -55,8 +57,8 @@ internal static partial class KubeletFiles
             yield return "--allow-privileged=true";
         }
 
-        // The kubeadm guide for Kubernetes 1.13 omits --cgroup-driver. In that format, add the flag only if the driver is not the kubelet's
-        // default, cgroupfs.
+        // The kubeadm HA etcd guide for Kubernetes 1.13 omits --cgroup-driver. So for the 1.13 configuration format, add the flag only if
+        // the cgroup driver is not the kubelet's default, cgroupfs.
         if (!isFirst || settings.CgroupDriver != "cgroupfs")
         {
             yield return "--cgroup-driver=" + settings.CgroupDriver;
@@ -73,7 +75,8 @@ internal static partial class KubeletFiles
         }
     }
 
-    // systemd.service(5): % starts a specifier, $ a variable; a space ends the word unless it is quoted.
+    // Escapes and quotes one word of a systemd command line. In a unit file, % starts a specifier, $ starts a variable, and an unquoted
+    // space ends the word (systemd.service(5)).
     private static string SystemdWord(string word)
     {
         string escaped = word.Replace("%", "%%", StringComparison.Ordinal).Replace("$", "$$", StringComparison.Ordinal);

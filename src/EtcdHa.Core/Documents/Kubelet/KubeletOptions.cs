@@ -1,11 +1,11 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// The paths of the kubelet's files and the requested settings. The defaults follow the kubeadm guide, except for the path of the
-/// configuration file.
+/// The paths of the kubelet's files, and the kubelet settings that the user requested. The defaults follow the kubeadm HA etcd guide,
+/// except for the path of the configuration file.
 /// </summary>
 /// <param name="ManifestDirectory">The static pod manifest folder that the kubelet watches. The kubelet runs every file in it.</param>
-/// <param name="ConfigPath">The KubeletConfiguration file. The kubeadm guide uses kubelet.service.d/kubelet.conf
+/// <param name="ConfigPath">The KubeletConfiguration file. The kubeadm HA etcd guide uses kubelet.service.d/kubelet.conf
 /// (<see cref="GuideConfigPath"/>). systemd reads that file as another drop-in and warns about every line, so the default is a different
 /// path.</param>
 /// <param name="DropInPath">The systemd drop-in; its name must sort after kubeadm's <c>10-kubeadm.conf</c>.</param>
@@ -23,10 +23,10 @@ internal sealed record KubeletOptions(
 {
     public const string DefaultConfigPath = "/etc/kubernetes/kubelet-etcd.yaml";
 
-    /// <summary>The path of the KubeletConfiguration in the kubeadm guide.</summary>
+    /// <summary>The path of the KubeletConfiguration in the kubeadm HA etcd guide.</summary>
     public const string GuideConfigPath = "/etc/systemd/system/kubelet.service.d/kubelet.conf";
 
-    /// <summary>The path of the drop-in in the kubeadm guide.</summary>
+    /// <summary>The path of the drop-in in the kubeadm HA etcd guide.</summary>
     public const string DefaultDropInPath = "/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf";
 
     /// <summary>Returns the options for a member's host. Member settings override topology settings, which override the defaults.</summary>

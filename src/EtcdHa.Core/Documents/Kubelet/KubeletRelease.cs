@@ -3,13 +3,15 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>A kubelet minor version, and the versions in which the kubeadm guide or the kubelet's flags changed.</summary>
+/// <summary>
+/// A kubelet minor version, such as 1.27. The static properties are the versions that changed how the kubelet is configured.
+/// </summary>
 internal readonly partial record struct KubeletRelease(int Major, int Minor) : IComparable<KubeletRelease>
 {
     /// <summary>The kubelet version that removed <c>--allow-privileged</c>.</summary>
     public static KubeletRelease WithoutAllowPrivileged { get; } = new(1, 15);
 
-    /// <summary>The first Kubernetes version whose kubeadm guide sets the container runtime endpoint.</summary>
+    /// <summary>The first Kubernetes version for which the kubeadm HA etcd guide sets the kubelet's container runtime endpoint.</summary>
     public static KubeletRelease GuideWithEndpoint { get; } = new(1, 23);
 
     /// <summary>The kubelet version that removed dockershim. From this version on, Docker needs cri-dockerd.</summary>

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>The resolved kubelet settings for one host. The defaults follow the kubeadm guide.</summary>
+/// <summary>The resolved kubelet settings for one host. The defaults follow the kubeadm HA etcd guide.</summary>
 /// <param name="Generation">The kubelet configuration format. Never <see cref="EtcdKubeletGeneration.Auto"/>.</param>
 /// <param name="Release">The kubelet's minor version; null when it is not known.</param>
 /// <param name="CgroupDriver">The cgroup driver, <c>systemd</c> or <c>cgroupfs</c>.</param>
@@ -12,13 +12,17 @@ internal sealed record KubeletSettings(
     string CgroupDriver = KubeletSettings.GuideCgroupDriver,
     string? ContainerRuntimeEndpoint = KubeletSettings.GuideEndpoint)
 {
-    /// <summary>The cgroup driver in the kubeadm guide since 1.15. The kubelet's own default is cgroupfs.</summary>
+    /// <summary>
+    /// The cgroup driver that the kubeadm HA etcd guide has used since Kubernetes 1.15. The kubelet's own default is cgroupfs.
+    /// </summary>
     public const string GuideCgroupDriver = "systemd";
 
-    /// <summary>The container runtime endpoint in the kubeadm guide since 1.23.</summary>
+    /// <summary>The container runtime endpoint that the kubeadm HA etcd guide has used since Kubernetes 1.23.</summary>
     public const string GuideEndpoint = "unix:///var/run/containerd/containerd.sock";
 
-    /// <summary>The path of the kubelet binary in the kubeadm guide and in the Kubernetes packages.</summary>
+    /// <summary>
+    /// The path at which the Kubernetes packages install the kubelet binary. The kubeadm HA etcd guide uses the same path.
+    /// </summary>
     public const string GuideProgram = "/usr/bin/kubelet";
 
     /// <summary>The path of the kubelet binary on the host.</summary>

@@ -86,8 +86,8 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    // Docker includes its own containerd. If both are present, prefer Docker up to Kubernetes 1.23, as kubeadm did. If cri-dockerd is
-    // present, Docker does not count as a separate runtime.
+    // Returns the container runtimes that the kubelet could use. Docker runs its own containerd, so up to Kubernetes 1.23 Docker is
+    // preferred over containerd, as in kubeadm. If cri-dockerd is installed, it is listed instead of Docker.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;
@@ -109,7 +109,8 @@ internal static class KubeletSettingsResolver
         if (found.Count == 0)
         {
             warnings.Add(
-                "no container runtime was found. Using the kubeadm guide's settings. The kubelet cannot start etcd without a runtime.");
+                "no container runtime was found. Using the default settings from the kubeadm HA etcd guide. "
+                + "The kubelet cannot start etcd without a runtime.");
         }
 
         return found is [var unusable, ..] ? unusable : null;

@@ -48,8 +48,8 @@ internal static partial class RuntimeFacts
             return new(EtcdContainerRuntime.Containerd, socket, null, version);
         }
 
-        // The plugin's systemd_cgroup flag applies to the v1 runtime type, which was the default before containerd 1.3. With any other
-        // runtime type, the flag prevents the plugin from loading. containerd 2 ignores the flag.
+        // The systemd_cgroup setting of containerd's CRI plugin works only with the v1 runtime type, which was the default before
+        // containerd 1.3. With any other runtime type, the setting prevents the CRI plugin from loading. containerd 2 ignores the setting.
         bool hasFlag = config.PluginSystemdCgroup && !(version >= Second);
         bool isFirstType = config.RuntimeType is { } type
             ? type == "io.containerd.runtime.v1.linux"
@@ -75,7 +75,8 @@ internal static partial class RuntimeFacts
     private static string? SandboxOf(string program, ILookup<string, string> values)
         => values[program + "-sandbox"].LastOrDefault(v => v.Length > 0);
 
-    // Docker's default driver depends on its version and the host's cgroups, so the driver is unknown unless Docker reports it.
+    // Returns the cgroup driver that Docker reports, or null. No default is assumed, because Docker's default cgroup driver depends on the
+    // Docker version and on the host's cgroups.
     private static string? DockerDriver(ILookup<string, string> values)
         => Known(values["docker-driver"].LastOrDefault(v => v.Length > 0)?.Trim());
 

@@ -35,21 +35,21 @@ internal static class CertificateChecks
 
         string?[] findings =
         [
-            // Go checks the validity period in isValid.
+            // etcd also rejects a certificate that has expired or is not yet valid (Go: isValid).
             ValidityProblem(certificate, now),
-            // Only EtcdHa requires that a leaf certificate is not a CA.
+            // A leaf certificate must not be a CA. This rule is EtcdHa's own; etcd does not enforce it.
             certificate.Extensions.IsCa ? "the certificate is a CA, not a leaf certificate" : null,
-            // Go checks the signer in CheckSignatureFrom, checkSignature and checkNameConstraints.
+            // etcd also requires a valid signature from the CA (Go: CheckSignatureFrom, checkSignature, checkNameConstraints).
             WhyNotSignedBy(certificate, caPem),
-            // Go checks that the key matches the certificate in X509KeyPair of crypto/tls.
+            // etcd also rejects a private key that does not match the certificate (Go: X509KeyPair in crypto/tls).
             WrongKey(certificate, key),
-            // Go rejects unsupported curves in parsePublicKey. Only EtcdHa has further rules for the key algorithm.
+            // etcd also rejects keys on unsupported elliptic curves (Go: parsePublicKey). The other key algorithm rules are EtcdHa's own.
             WrongAlgorithm(certificate, expected),
-            // Go rejects unknown critical extensions in processExtensions and isValid.
+            // etcd also rejects a certificate with an unknown critical extension (Go: processExtensions, isValid).
             UnsupportedExtensionProblem(certificate.Extensions),
-            // Only EtcdHa checks the common name.
+            // The certificate must have the expected common name. This rule is EtcdHa's own; etcd does not enforce it.
             certificate.CommonName == profile.CommonName ? null : $"common name is '{certificate.CommonName}', not '{profile.CommonName}'",
-            // Go checks the SANs in VerifyHostname, and the extended key usage in checkChainForKeyUsage.
+            // etcd also checks the SANs (Go: VerifyHostname) and the extended key usage (Go: checkChainForKeyUsage).
             .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false),
         ];
         return [.. findings.OfType<string>()];
@@ -109,22 +109,22 @@ internal static class CertificateChecks
                 : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
                     ? new(EtcdError.CertificateNotCa, "the key usage does not allow signing certificates")
                 : null,
-            // Go checks the extended key usage in checkChainForKeyUsage.
+            // etcd also rejects a CA whose extended key usage forbids server or client authentication (Go: checkChainForKeyUsage).
             allowsUse ? null : new(EtcdError.CertificateNotCa, "the extended key usage does not allow serverAuth and clientAuth"),
-            // Go rejects unknown critical extensions in processExtensions and isValid.
+            // etcd also rejects a CA with an unknown critical extension (Go: processExtensions, isValid).
             UnsupportedExtensionProblem(extensions) is { } unknown ? new(EtcdError.CertificateNotCa, unknown) : null,
             // etcd's tlsutil.NewCertPool parses every certificate in the CA file with Go's ParseCertificate.
             .. CertificateDocument.ReadAll(certificatePem).Select(BundleEntryProblem),
-            // Go rejects unsupported curves in parsePublicKey. Only EtcdHa has further rules for the key algorithm.
+            // etcd also rejects keys on unsupported elliptic curves (Go: parsePublicKey). The other key algorithm rules are EtcdHa's own.
             certificate.HasUnsupportedKey || certificate.IsWeak
                 ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
-            // Only EtcdHa checks the CA's private key. etcd never reads that key.
+            // The CA's private key must be readable and match the CA certificate. This rule is EtcdHa's own; etcd never reads that key.
             key is null ? null
                 : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
                 : certificate.HasUnsupportedKey || certificate.BelongsTo(key.PublicKeyInfo) ? null
                 : new(EtcdError.CertificateKeyMismatch, "the key belongs to another certificate"),
-            // Go checks the validity period in isValid.
+            // etcd also rejects a CA that has expired or is not yet valid (Go: isValid).
             ValidityProblem(certificate, now) is { } time
                 ? new(now > certificate.NotAfter ? EtcdError.CertificateExpired : EtcdError.CertificateNotYetValid, time)
                 : null,
@@ -169,7 +169,7 @@ internal static class CertificateChecks
     private static string? UnsupportedExtensionProblem(ExtensionValues extensions) => extensions.UnknownCritical.Count == 0 ? null
         : $"etcd does not support the critical extension {string.Join(", ", extensions.UnknownCritical)}";
 
-    // etcd rejects the entire file if it cannot parse one of the certificates.
+    // Reports a certificate in a CA file that etcd cannot parse. One such certificate makes etcd reject the entire CA file.
     private static CertificateFinding? BundleEntryProblem(CertificateDocument? certificate, int index)
         => index == 0 || certificate is { UnknownCurve: null } ? null
             : new(EtcdError.CertificateUnreadable, $"etcd cannot read certificate {index + 1} in the file, which "

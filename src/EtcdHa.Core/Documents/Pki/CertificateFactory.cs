@@ -79,7 +79,8 @@ internal static class CertificateFactory
     private static PemWithKey Issue(CertificateWriter content, PrivateKey key, PrivateKey signer)
         => new(content.Profile, Pem.Write(Pem.Certificate, content.Write(signer)), key.ExportPem());
 
-    // As in kubeadm, the serial is uniform in [1, 2^63 - 1). Rejection sampling keeps it uniform. A retry has probability 2^-62.
+    // Returns a random serial number that is uniformly distributed in [1, 2^63 - 1), as in kubeadm. A value outside that range is drawn
+    // again, which happens with probability 2^-62.
     private static long NewSerialNumber()
     {
         Span<byte> bytes = stackalloc byte[8];

@@ -34,7 +34,8 @@ internal sealed class CertificateRequestDocument
 
         try
         {
-            // This call verifies the request's signature. The hash argument matters only for issuing a certificate, so it is unused.
+            // LoadSigningRequest also verifies the request's signature. Its SHA256 argument has no effect here, because it is used only for
+            // issuing a certificate.
             CertificateRequest request = CertificateRequest.LoadSigningRequest(
                 der, HashAlgorithmName.SHA256, CertificateRequestLoadOptions.UnsafeLoadCertificateExtensions, RSASignaturePadding.Pkcs1);
             problem = null;

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Reports the details and problems of a certificate from any location.</summary>
+/// <summary>Reports the details and problems of a certificate, regardless of where the certificate was read from.</summary>
 /// <param name="now">The current time, against which validity is checked.</param>
 /// <param name="soon">How long before its expiration a certificate is reported as expiring.</param>
 internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)

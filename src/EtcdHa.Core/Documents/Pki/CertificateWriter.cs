@@ -11,7 +11,10 @@ internal sealed class CertificateWriter
     public required CertificateProfile Profile { get; init; }
     public required bool IsCa { get; init; }
 
-    /// <summary>The serial number. It is positive, except in a CA that imitates kubeadm before 1.28, where it is 0.</summary>
+    /// <summary>
+    /// The certificate's serial number. It is normally positive. It is 0 for a CA that is created for a version before 1.28, because
+    /// kubeadm used 0 then.
+    /// </summary>
     public required long SerialNumber { get; init; }
 
     public required DateTimeOffset NotBefore { get; init; }
@@ -25,10 +28,12 @@ internal sealed class CertificateWriter
     /// <summary>The DER-encoded issuer name, or null for a self-signed certificate.</summary>
     public byte[]? Issuer { get; init; }
 
-    /// <summary>The certificate's own subject key identifier (CA), or null.</summary>
+    /// <summary>The subject key identifier to write into a CA certificate, or null to omit the extension.</summary>
     public byte[]? SubjectKeyIdentifier { get; init; }
 
-    /// <summary>The issuer's subject key identifier (leaf), or null when it has none.</summary>
+    /// <summary>
+    /// For a leaf certificate, the subject key identifier of the CA that signs it. Null if that CA has no key identifier.
+    /// </summary>
     public byte[]? AuthorityKeyIdentifier { get; init; }
 
     /// <summary>Returns the signed certificate in DER.</summary>

@@ -13,7 +13,7 @@ internal static class KeyAlgorithms
     public const string NistP384 = "1.3.132.0.34";
     public const string EcPublicKey = "1.2.840.10045.2.1";
 
-    // crypto/x509 namedCurveFromOID: P-224, P-256, P-384, P-521.
+    // The object identifiers of the elliptic curves that Go supports: P-224, P-256, P-384 and P-521 (crypto/x509 namedCurveFromOID).
     private static readonly string[] CurvesOfGo = ["1.3.132.0.33", NistP256, NistP384, "1.3.132.0.35"];
 
     /// <summary>Returns a key's algorithm and its name. The algorithm is null if kubeadm does not generate keys of this type.</summary>

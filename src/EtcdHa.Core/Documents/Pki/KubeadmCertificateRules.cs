@@ -53,14 +53,14 @@ internal sealed record KubeadmCertificateRules
 
     /// <summary>
     /// Whether SANs are deduplicated and DNS names are sorted. True since 1.19 (kubernetes/kubernetes#92753; 1.16.2 keeps them as
-    /// specified). In earlier versions, the kubeadm guide's serverCertSANs duplicate the member's address.
+    /// specified). In earlier versions, the kubeadm HA etcd guide's serverCertSANs duplicate the member's address.
     /// </summary>
     public required bool SansAreCanonical { get; init; }
 
     /// <summary>
-    /// The hash for the CA's subject key identifier, or null if the CA has none. Go 1.15, which built Kubernetes 1.19, started adding the
-    /// identifier (absent in 1.18.2, present in 1.20.2). Go 1.25, which built Kubernetes 1.35, switched to SHA-256 (golang/go#71746). A
-    /// leaf certificate copies its CA's identifier.
+    /// The hash algorithm of the CA's subject key identifier, or null if the CA has no such identifier. The identifier exists since
+    /// Kubernetes 1.19, which was built with Go 1.15 (absent in 1.18.2, present in 1.20.2). It uses SHA-256 since Kubernetes 1.35, which
+    /// was built with Go 1.25 (golang/go#71746). A leaf certificate copies the identifier of its CA.
     /// </summary>
     public required SubjectKeyIdentifierHash? SubjectKeyIdentifier { get; init; }
 
@@ -82,7 +82,8 @@ internal sealed record KubeadmCertificateRules
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>.</exception>
     public static KubeadmCertificateRules Of(EtcdTopology topology) => Of(KubernetesVersion.Parse(topology.KubernetesVersion));
 
-    // Checks whether a Kubernetes version has a change that was introduced in one minor version and backported to older minor versions.
+    // Checks whether a Kubernetes version includes a kubeadm change. "first" is the Kubernetes minor version that introduced the change.
+    // "backports" lists the patch releases of older minor versions that also received it.
     private static bool IsSince(KubernetesVersion version, int first, params (int Minor, int Patch)[] backports)
         => version.IsSince(first) || backports.Any(b => version.Major == 1 && version.Minor == b.Minor && version.Patch >= b.Patch);
 }

@@ -73,7 +73,7 @@ internal static class KubeadmCertificates
         => LeavesOf(topology, member).First(p => p.Name == name);
 
     /// <summary>
-    /// Returns the files in the certificates directory of a member's host, in the order that the kubeadm guide lists them.
+    /// Returns the files in the certificates directory of a member's host, in the order that the kubeadm HA etcd guide lists them.
     /// </summary>
     public static IReadOnlyList<string> FilesOf(bool includeCaKey)
         => [.. LeafNames.Append(CaName).Order(StringComparer.Ordinal)

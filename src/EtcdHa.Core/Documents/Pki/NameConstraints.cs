@@ -42,7 +42,7 @@ internal sealed class NameConstraints
         }
     }
 
-    // Go rejects the same values with "x509: failed to parse dnsName constraint".
+    // Validates a DNS name constraint. Rejects the values for which Go reports "x509: failed to parse dnsName constraint".
     private static string Domain(string text)
         => text.Length == 0 || text.TrimStart('.').Split('.').All(label => label.Length > 0 && label.All(c => c is > ' ' and <= '~'))
             ? text : throw new AsnContentException($"'{text}' is not a valid domain.");

@@ -17,8 +17,8 @@ internal static class Oids
     public const string AnyExtendedKeyUsage = "2.5.29.37.0";
 
     /// <summary>
-    /// Other extensions that Go accepts as critical: CRL distribution points and the four policy extensions. Key identifiers must not be
-    /// critical.
+    /// The X.509 extensions that EtcdHa does not read but that Go allows to be marked critical: CRL distribution points and the four policy
+    /// extensions. Key identifiers are not listed, because they must not be critical.
     /// </summary>
     public static readonly IReadOnlySet<string> KnownToGo = new HashSet<string>(StringComparer.Ordinal)
     {

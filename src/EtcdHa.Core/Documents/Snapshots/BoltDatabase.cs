@@ -180,7 +180,8 @@ internal sealed class BoltDatabase
             throw SnapshotDamageException.Malformed(id, "is not a valid bbolt tree page");
         }
 
-        // Copy the branch, because its children are read into the same buffer. Pool the copies, because there are thousands of branches.
+        // Copy the branch page, because reading its child pages overwrites the shared read buffer. Rent the copy from a pool, because a
+        // database has thousands of branch pages.
         byte[] own = ArrayPool<byte>.Shared.Rent(page.Bytes.Length);
         page.Bytes.CopyTo(own);
         var branch = new BoltPage(id, own.AsSpan(0, page.Bytes.Length), from, to);

@@ -5,7 +5,10 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <param name="Term">The term of the last applied Raft log entry. etcd 3.4 does not store it.</param>
 internal sealed record DataPosition(long Revision, ulong? Index, ulong? Term)
 {
-    /// <summary>Returns a snapshot's position. If the newest entries were all compacted, the revision is the compaction revision.</summary>
+    /// <summary>
+    /// Returns the revision, Raft index and Raft term of a snapshot. If compaction has removed the newest entries, the compaction revision
+    /// is used as the revision.
+    /// </summary>
     public static DataPosition Of(EtcdSnapshot snapshot)
         => new(Math.Max(snapshot.Revision ?? 0, snapshot.CompactRevision ?? 0), snapshot.ConsistentIndex, snapshot.Term);
 }

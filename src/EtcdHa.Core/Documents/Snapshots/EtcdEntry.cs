@@ -34,7 +34,7 @@ internal readonly ref struct EtcdEntry
 
     public long Revision { get; }
 
-    /// <summary>The user's key.</summary>
+    /// <summary>The key as an etcd client sees it, such as <c>/registry/pods/default/web</c>.</summary>
     public ReadOnlySpan<byte> Key { get; }
 
     /// <summary>Whether the entry is a tombstone, which marks the key as deleted.</summary>

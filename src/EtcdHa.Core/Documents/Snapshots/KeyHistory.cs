@@ -6,19 +6,22 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <summary>Counts etcd's keys at one revision, and finds the newest history entry of each key.</summary>
 internal sealed class KeyHistory
 {
-    // The maximum size of the hash table that tracks keys in one pass (24 MB).
+    // The maximum number of slots in the hash table of keys, which limits the table to 24 MB. A snapshot with more keys is read in several
+    // passes.
     private const int MaxSlots = 1 << 21;
 
     private readonly Stream _snapshot;
     private readonly long _revision;
     private readonly CancellationToken _cancellationToken;
 
-    // Indexed by entry number. A bit is set if the entry's key was deleted or overwritten.
+    // One bit for each history entry in the snapshot. The bit is set if the entry's key was deleted or overwritten.
     private readonly BitArray _outdated;
 
-    // A restore with --bump-revision writes an entry with an empty key. etcd indexes and compacts that entry, but no client sees it.
+    // Whether the snapshot has an entry with an empty key, which a restore with --bump-revision writes. etcd indexes and compacts that
+    // entry, but clients never see it.
     private bool _hasEmptyKey;
 
+    /// <summary>Reads an etcd snapshot, and determines which keys exist at the given revision.</summary>
     /// <param name="snapshot">A seekable stream with the snapshot.</param>
     /// <param name="entries">An upper bound for the number of entries in the snapshot.</param>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
@@ -41,7 +44,7 @@ internal sealed class KeyHistory
 
     private delegate void EntryAction(int number, ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record);
 
-    /// <summary>The number of keys that exist at the revision.</summary>
+    /// <summary>The number of etcd keys that exist at the revision that was passed to the constructor.</summary>
     public long Keys { get; private set; }
 
     /// <summary>Computes the hash that a member reports for its data at this revision (etcd: mvcc/hash.go, HashKV).</summary>
@@ -54,8 +57,8 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // Like etcd, leave out of the hash the entries that compaction removes, even if they are still in the file. Outdated entries
-            // are not left out if the database has no keys.
+            // To match etcd's hash, skip the entries that compaction removes, even if they are still in the file. Exception: if the
+            // database has no keys, overwritten and deleted entries are still hashed.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
@@ -68,7 +71,8 @@ internal sealed class KeyHistory
         return hash.Value;
     }
 
-    // Fills a hash table that maps each key's hash to the number of its newest entry, or to -1 if the key is deleted.
+    // Finds the newest history entry of each etcd key. Fills a hash table that maps the key's hash to that entry's number, or to -1 if the
+    // key is deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {
         Read((number, revision, record) =>

@@ -5,11 +5,12 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <summary>Verifies the SHA-256 checksum that <c>etcdctl snapshot save</c> appends to a snapshot.</summary>
 internal static class SnapshotChecksum
 {
-    // A database's size is a multiple of 512 bytes, so a file with 32 more bytes ends with a checksum (etcd:
-    // etcdutl/snapshot/v3_snapshot.go, hasChecksum).
+    // The size of an etcd database is a multiple of 512 bytes. If a snapshot is 32 bytes longer than such a multiple, those bytes are its
+    // SHA-256 checksum (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private const int SectorLength = 512;
 
-    // The maximum number of empty transactions that a tool may have committed to the snapshot file. etcdutl hashkv commits one or two.
+    // A tool that opens a snapshot file for writing commits empty transactions to it; etcdutl hashkv commits one or two. The checksum
+    // verification tries to undo at most this many transactions.
     private const int MaxTransactions = 4;
 
     /// <returns>The SHA-256 of the whole file in lower-case hex, and the problem with the appended checksum (null if it matches).</returns>
@@ -32,8 +33,8 @@ internal static class SnapshotChecksum
         return (Convert.ToHexString(hash.GetHashAndReset()).ToLowerInvariant(), finding);
     }
 
-    // Checks whether the checksum matches after the two meta pages are reverted. A tool that opens the database for writing rewrites
-    // these pages with a higher transaction ID, even if it changes no data.
+    // Checks whether a tool has opened the snapshot for writing without changing its data. Such a tool raises the transaction ID in the two
+    // bbolt meta pages, which invalidates the checksum. This method tests whether the checksum matches with the earlier IDs.
     private static bool WasOpenedForWriting(Stream snapshot, long length, byte[] checksum, CancellationToken cancellationToken)
     {
         if (BoltMeta.ReadAt(snapshot, 0) is not { } first || BoltMeta.ReadAt(snapshot, first.PageSize) is not { } second
@@ -52,7 +53,8 @@ internal static class SnapshotChecksum
         {
             for (int i = 0; i < hashes.Length; i++)
             {
-                // In a saved snapshot, the first meta page has the last transaction ID, and the second has the previous ID.
+                // Recreate the transaction IDs of an unmodified snapshot: the first bbolt meta page has the newest ID, and the second meta
+                // page has that ID minus one.
                 BoltMeta.Renumber(pages, newest - (ulong)i);
                 BoltMeta.Renumber(pages.AsSpan(first.PageSize), newest - (ulong)i - 1);
                 hashes[i].AppendData(pages);
@@ -67,7 +69,8 @@ internal static class SnapshotChecksum
         }
     }
 
-    // Stops early if the file was truncated during the read. The hash then does not match.
+    // Feeds a byte range of the file into each hash. If the file is truncated during the read, this method stops early, and the checksum
+    // comparison fails later.
     private static void Append(Stream file, long start, long end, IncrementalHash[] hashes, CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[Math.Min(end - start, 1 << 20)];

@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>Reads etcd's buckets (etcd: server/storage/schema).</summary>
+/// <summary>Reads etcd's data from the bbolt buckets of a snapshot. The bucket layout is defined in etcd's server/storage/schema.</summary>
 internal sealed class SnapshotContent
 {
     // etcd's JSON property names start with a lower-case letter and spell "URLs" in capitals.

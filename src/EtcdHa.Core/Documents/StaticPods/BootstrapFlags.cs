@@ -21,7 +21,8 @@ internal static class BootstrapFlags
             return desired;
         }
 
-        // Use the flag order of the host's manifest, so that rewriting only a comment or the formatting does not restart the pod.
+        // Keep the flags in the same order as in the host's current manifest. Otherwise, a change to only a comment or the formatting would
+        // also reorder the flags and restart the pod.
         string ordered = FlagOrder.Like(desired, found);
         return (topology.ClusterId is null ? InitialClusterState.AreEquivalent(ordered, found) : AreEquivalent(desired, found)) ? found
             : ManifestDifference.IsSamePod(ordered, found) ? ordered

@@ -81,7 +81,8 @@ internal sealed class EtcdCommandLine
         }
     }
 
-    // Treats a flag value as true unless it is empty or Go or YAML reads it as false. An unexpanded variable therefore counts as true.
+    // Checks whether the value of a Boolean flag means true. Only an empty value, or a value that Go or YAML reads as false, means false.
+    // An unexpanded variable such as $(FLAG) therefore counts as true.
     private static bool IsOn(string? value)
         => value?.ToUpperInvariant() is not (null or "" or "0" or "F" or "FALSE" or "N" or "NO" or "OFF");
 

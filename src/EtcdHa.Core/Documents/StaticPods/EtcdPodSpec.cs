@@ -8,8 +8,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// The inputs from which kubeadm builds the etcd pod. This type has no EtcdHa-specific logic, because the golden-file tests use it with
-/// configurations that no topology produces.
+/// The inputs from which kubeadm builds the etcd pod. This type must behave exactly like kubeadm, because the golden-file tests also use it
+/// with kubeadm configurations that EtcdHa never generates.
 /// </summary>
 internal sealed partial record EtcdPodSpec
 {
@@ -48,7 +48,7 @@ internal sealed partial record EtcdPodSpec
         {
             Shape = release.Shapes.At(version.Patch),
 
-            // Normalized as in kubeadm's util/config SetNodeRegistrationDynamicDefaults.
+            // Trim the node name and convert it to lower case, as kubeadm does (util/config SetNodeRegistrationDynamicDefaults).
             NodeName = Required(config.NodeName, nameof(config.NodeName)).Trim().ToLowerInvariant(),
             AdvertiseAddress = Canonical(Required(config.AdvertiseAddress, nameof(config.AdvertiseAddress))),
             Image = $"{repository}/etcd:{tag}",
@@ -82,8 +82,9 @@ internal sealed partial record EtcdPodSpec
     }
 
     /// <summary>
-    /// The shell command that was the liveness probe up to 1.15 (kubeadm util/staticpod EtcdProbe). It queries the host of the first
-    /// listen-client-urls URL, always on port 2379. kubeadm resolves a host name, but this property uses loopback instead.
+    /// The shell command that kubeadm used as the liveness probe up to Kubernetes 1.15 (kubeadm util/staticpod EtcdProbe). The command
+    /// queries the host of the first listen-client-urls URL, always on port 2379. If that host is a DNS name, kubeadm resolves it, but
+    /// EtcdHa uses the loopback address instead.
     /// </summary>
     public string ProbeCommand
     {
@@ -134,7 +135,8 @@ internal sealed partial record EtcdPodSpec
         string clientUrl = AdvertiseClientUrl;
         string peerUrl = "https://" + EtcdUrls.HostAndPort(AdvertiseAddress, 2380);
 
-        // kubeadm removes a trailing slash in these flags (path join), but keeps it in the volumes and the probe (concatenation).
+        // Like kubeadm, remove a trailing slash from the certificates directory in the etcd flags. kubeadm keeps the slash in the pod's
+        // volumes and in the probe command.
         string certificates = CertificatesDirectory.TrimEnd('/') + "/etcd";
         return
         [

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Documents.StaticPods;
 internal static partial class FlagOrder
 {
     /// <summary>
-    /// Returns the desired manifest with its flags in the order of the manifest on a host. The values of a repeated flag keep their order,
-    /// because etcd uses the last one. Flags that the host does not have come last.
+    /// Reorders the flags of the desired manifest to match the manifest that was found on the host. Flags that only the desired manifest
+    /// has come last. The values of a repeated flag keep their order, because etcd uses the last value.
     /// </summary>
     /// <param name="desired">A manifest that this module or kubeadm wrote.</param>
     public static string Like(string desired, string found)
@@ -29,14 +29,14 @@ internal static partial class FlagOrder
         return desired[..flags.Index] + string.Concat(ordered) + desired[(flags.Index + flags.Length)..];
     }
 
-    // Returns each argument's name and the number of earlier arguments with that name.
+    // Returns the name of each etcd flag in a manifest, with a counter that distinguishes repeats of the same flag (0 for the first).
     private static List<(string Name, int Occurrence)> Keys(string manifest)
     {
         string[] names = [.. (ManifestDifference.CommandOf(manifest) ?? []).Skip(1).Select(argument => argument.Split('=')[0])];
         return [.. names.Select((name, i) => (name, names.Take(i).Count(earlier => earlier == name)))];
     }
 
-    // A list item continues on the lines that are empty or indented further.
+    // Matches the YAML list of etcd's flags in a manifest. One list item includes any following lines that are empty or indented further.
     [GeneratedRegex(@"(?<=\n  - command:\n    - etcd\n)(    - .*\n(?:(?:      .*)?\n)*)+", RegexOptions.CultureInvariant)]
     private static partial Regex FlagItems();
 }

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
 /// Builds a topology from the manifests of a running cluster. It picks the topology whose generated manifests are closest to the existing
-/// manifests. They match byte for byte if the cluster was built by following the kubeadm guide. <see cref="ManifestDifference"/> reports
-/// any remaining differences.
+/// manifests. They match byte for byte if the cluster was built by following the kubeadm HA etcd guide. <see cref="ManifestDifference"/>
+/// reports any remaining differences.
 /// </summary>
 internal static class ManifestImport
 {
@@ -56,7 +56,8 @@ internal static class ManifestImport
             }
             catch (EtcdTopologyException e)
             {
-                // Try the next candidate, because another Kubernetes or kubeadm API version may support the rejected setting.
+                // This combination of Kubernetes version and kubeadm API version does not support one of the cluster's settings. Try the
+                // next combination.
                 refusal ??= e;
             }
         }
@@ -68,7 +69,8 @@ internal static class ManifestImport
     private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
 
-    // Counts the lines that only one of the manifests has. The order of different flags is ignored.
+    // Measures how much two manifests differ, based on the number of lines that appear in only one of them. Returns 0 if the manifests are
+    // equal apart from the order of their flags.
     private static int Distance(string written, string found)
     {
         string[] ours = written.Split('\n');
@@ -154,7 +156,7 @@ internal static class ManifestImport
             Version.Patch);
     }
 
-    /// <summary>Converts an observed member to a kubeadm configuration.</summary>
+    /// <summary>Converts a member that was found in a running cluster to a kubeadm configuration.</summary>
     /// <param name="SharedNames">The SANs that are in every member's certificates.</param>
     private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
     {
@@ -202,8 +204,9 @@ internal static class ManifestImport
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // Returns the manifest's flags that become extra arguments in the topology. A flag that equals a kubeadm default is included only
-        // if it is repeated, or if it comes after the sorted defaults, where newer kubeadm versions put extra arguments.
+        // Returns the manifest's flags that become extra arguments in the topology. A flag that equals a kubeadm default is normally left
+        // out. It is included if it appears more than once, or if it comes after the sorted default flags, because newer kubeadm versions
+        // put extra arguments there.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -214,11 +217,13 @@ internal static class ManifestImport
                 && ((extrasComeLast && i > leading.Length) || !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1));
         }
 
-        // etcd exits if a variable and a flag set the same option. So drop variables for which the generated manifest has a flag.
+        // Checks whether an environment variable sets an option that the generated manifest also sets with a flag. The import drops such
+        // variables, because etcd exits if an option is set both ways.
         private static bool IsFlag(EtcdEnvironmentVariable variable, EtcdNameValue[] defaults)
             => ArgumentRules.FlagOf(variable.Name) is { } flag && (ArgumentRules.IsOwned(flag) || defaults.Any(d => d.Name == flag));
 
-        // Prefers the client URL on the same host as the peer URL. A member can advertise URLs on other addresses too.
+        // Returns one of the member's advertised client URLs. If there are several, the URL with the same host as the peer URL is
+        // preferred.
         private string? AdvertisedUrl()
         {
             string? host = MemberUrl.Parse(Member.PeerUrls[0])?.Host;
@@ -226,8 +231,8 @@ internal static class ManifestImport
                 ?? (Member.ClientUrls.Count > 0 ? Member.ClientUrls[0] : null);
         }
 
-        // Returns the IP address in the peer URL. If that URL has a DNS name, returns the listen address, or else the first IP address
-        // in the peer certificate, which is the host's address in certificates from kubeadm.
+        // Returns the member's IP address from the first source that has one: the peer URL, --listen-peer-urls, or the SANs of the peer
+        // certificate. In a peer certificate from kubeadm, the first IP address is the host's address.
         private string Address()
         {
             string[] hosts =
@@ -243,8 +248,8 @@ internal static class ManifestImport
         private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
             && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
-        // Returns the SANs without those that kubeadm adds by default. SANs that all members share go last, as in a generated
-        // configuration.
+        // Removes kubeadm's default SANs from a certificate's SANs. In the result, SANs that all members share come last, as they do in a
+        // generated kubeadm configuration.
         private string[] Own(IReadOnlyList<string> names) =>
         [
             .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Documents.StaticPods;
 internal sealed record ObservedMember(
     string Source, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, string Manifest)
 {
-    /// <summary>The effective settings of the member's etcd process, or null if the manifest contains all settings.</summary>
+    /// <summary>The effective settings of the member's etcd process. Null if all settings can be read from the manifest.</summary>
     public EtcdCommandLine? Settings { get; init; }
 
     /// <summary>The SANs in the member's server certificate.</summary>

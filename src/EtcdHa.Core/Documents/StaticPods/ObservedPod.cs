@@ -66,11 +66,12 @@ internal sealed record ObservedPod(
         };
     }
 
-    /// <summary>Returns the settings that etcd gets from this pod. Paths are host paths.</summary>
+    /// <summary>Returns the etcd settings that this pod defines. Container paths in the settings are translated to host paths.</summary>
     /// <param name="configLines">The lines of <see cref="ConfigFile"/>.</param>
     public EtcdCommandLine Settings(IEnumerable<string> configLines) => EtcdCommandLine.Read(Words, Variables, configLines).OnHost(Volumes);
 
-    // In "sh -c 'exec etcd --name=a'", etcd's flags are inside one argument, and the shell's own options are not etcd's.
+    // If a shell wraps the etcd command, as in "sh -c 'exec etcd --name=a'", returns the words of the shell's script. The shell's own
+    // options, such as -c, are dropped. A command without a shell is returned unchanged.
     private static string[] Unwrap(IReadOnlyList<string> command)
     {
         int shell = command.TakeWhile(word => word[(word.LastIndexOf('/') + 1)..] is not ("sh" or "bash" or "dash" or "ash")).Count();

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Documents.Steps;
 internal sealed record StagedKey(string Sha256, CertificateKey Key);
 
 /// <summary>
-/// The expected content of the files that the kubeadm guide lists for a member's host. A value is null or absent if the staging folder no
-/// longer has the file.
+/// The expected content of the files that the kubeadm HA etcd guide lists for a member's host. A value is null or absent if the staging
+/// folder no longer has the file.
 /// </summary>
 /// <param name="IncludesCaKey">Whether the CA key is expected on the host. If <see cref="IsCaKeyOptional"/> is true, the key may also be
 /// absent.</param>
@@ -21,7 +21,7 @@ internal sealed record ExpectedFiles(
     IReadOnlyDictionary<string, StagedKey> Keys)
 {
     /// <summary>
-    /// Whether the host is valid both with and without the CA key, because the topology does not name the host that keeps the key.
+    /// Whether the CA key may be either present or absent on the host. True if the topology does not say which host keeps the CA key.
     /// </summary>
     public bool IsCaKeyOptional { get; init; }
 }

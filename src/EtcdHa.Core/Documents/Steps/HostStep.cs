@@ -27,7 +27,7 @@ internal abstract record HostStep
 /// </summary>
 internal enum StepEffect
 {
-    /// <summary>etcd is not affected, or not until its next TLS handshake.</summary>
+    /// <summary>The change does not restart etcd. At most, etcd loads a changed certificate at its next TLS handshake.</summary>
     None,
 
     /// <summary>The kubelet restarts. etcd keeps running as long as its pod is unchanged.</summary>
@@ -53,7 +53,7 @@ internal sealed record DirectoryStep(string Path, int Mode, bool Enforce) : Host
 
 /// <summary>Ensures that a file exists with this content, owner and mode.</summary>
 /// <param name="Owner"><see cref="HostStep.RootOwner"/> or <see cref="HostStep.SshUserOwner"/>.</param>
-/// <param name="StageIn">The directory in which the private staging directory is created. It must be on the same file system as
+/// <param name="StageIn">The parent of the temporary directory in which the file is written first. It must be on the same file system as
 /// <paramref name="Path"/>, because the file is moved into place by a rename. It must not be the manifest folder, because the kubelet runs
 /// every file in that folder.</param>
 internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, string Owner, int Mode, string StageIn) : HostStep
@@ -70,7 +70,7 @@ internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, strin
     /// <summary>The SHA-256 of equivalent content that does not need to be replaced, or null if there is none.</summary>
     public string? EquivalentSha256 { get; init; }
 
-    /// <summary>Checks whether a file with this SHA-256 already has acceptable content.</summary>
+    /// <summary>Checks whether a SHA-256 hash matches this file's desired content, or content that is equivalent to it.</summary>
     public bool Matches(string? sha256) => sha256 is not null && (sha256 == Sha256 || sha256 == EquivalentSha256);
 }
 

@@ -15,10 +15,12 @@ internal sealed record StagedFile(string RelativePath, ReadOnlyMemory<byte> Cont
 /// <param name="Content">The file's content, or null if it has not been generated yet.</param>
 internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Content);
 
-/// <summary>Builds the desired files, directories and units (<see cref="HostStep"/>) for each section of the kubeadm guide.</summary>
+/// <summary>
+/// Builds the desired files, directories and units (<see cref="HostStep"/>) for each section of the kubeadm HA etcd guide.
+/// </summary>
 internal static class MemberSteps
 {
-    /// <summary>The path of the kubeadm configuration in the SSH user's home directory, as in the kubeadm guide.</summary>
+    /// <summary>The path of the kubeadm configuration in the SSH user's home directory, as in the kubeadm HA etcd guide.</summary>
     public const string KubeadmConfigPath = "~/kubeadmcfg.yaml";
 
     public const string KubeletUnit = "kubelet.service";
@@ -29,7 +31,7 @@ internal static class MemberSteps
     internal const int PrivateFileMode = 0x180; // 0600
 
     /// <summary>
-    /// Returns the steps for the kubeadm guide's section "Configure the kubelet to be a service manager for etcd": the drop-in, the
+    /// Returns the steps for the kubeadm HA etcd guide's section "Configure the kubelet to be a service manager for etcd": the drop-in, the
     /// KubeletConfiguration (unless the kubelet is configured only by flags) and the running unit.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: a path is not an absolute file path.</exception>
@@ -55,7 +57,8 @@ internal static class MemberSteps
         ];
         return
         [
-            // By default, the configuration's directory is already in the list. Remove the duplicate, so that it is reported only once.
+            // With the default paths, the directory of the kubelet configuration file is in the list twice. Remove duplicates, so that each
+            // directory is reported only once.
             .. directories.DistinctBy(d => d.Path),
             .. files,
             new UnitStep(KubeletUnit, [.. files.Select(f => f.Path)], KubeletFiles.IdentifyingArgument(options, settings)),
@@ -63,7 +66,8 @@ internal static class MemberSteps
     }
 
     /// <summary>
-    /// Returns the steps for "Copy certificates and kubeadm configs": the pki tree, with kubeadm's owner and modes, and kubeadmcfg.yaml.
+    /// Returns the steps that copy a member's pki directory and kubeadmcfg.yaml to its host. The pki files get the same owner and modes as
+    /// with kubeadm.
     /// </summary>
     public static IReadOnlyList<HostStep> MemberFiles(EtcdTopology topology, IReadOnlyList<StagedFile> pki, string kubeadmConfig)
         => MemberFiles(topology, [.. pki.Select(f => new PlannedFile(f.RelativePath, f.Content))], kubeadmConfig);
@@ -100,8 +104,7 @@ internal static class MemberSteps
     private static int ModeOf(string path) => StagedFile.IsKeyPath(path) ? PrivateFileMode : FileMode;
 
     /// <summary>
-    /// Returns the steps for "Create the static pod manifests": the data directory and the manifest, as
-    /// <c>kubeadm init phase etcd local</c> creates them.
+    /// Returns the steps that create a member's data directory and static pod manifest, as <c>kubeadm init phase etcd local</c> does.
     /// </summary>
     /// <param name="manifest">The manifest's text.</param>
     public static IReadOnlyList<HostStep> StaticPod(EtcdTopology topology, EtcdMember member, string manifest)

@@ -10,14 +10,16 @@ internal static partial class TextDiff
     // Diff time grows with the product of the two line counts, and a diff above this limit is too long to be useful.
     private const int MaxLinePairs = 4_000_000;
 
-    /// <summary>Returns the hunks without file headers, or an empty string if the texts have the same lines.</summary>
+    /// <summary>Returns the unified diff of two texts, without file headers. The diff is empty if the texts have the same lines.</summary>
     public static string Unified(string before, string after)
     {
         (string old, string desired) = (Normalize(before), Normalize(after));
         (int oldLines, int desiredLines) = (old.AsSpan().Count('\n') + 1, desired.AsSpan().Count('\n') + 1);
         if ((long)oldLines * desiredLines > MaxLinePairs)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"(too long to compare: {oldLines} lines, {desiredLines} lines desired)");
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"(too long to compare: the current file has {oldLines} lines, and the desired file has {desiredLines} lines)");
         }
 
         string diff = UnidiffRenderer.GenerateUnidiff(old, desired, ignoreWhitespace: false);

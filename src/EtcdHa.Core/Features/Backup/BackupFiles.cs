@@ -79,8 +79,7 @@ internal sealed class BackupFiles(string snapshotPath)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Ignore the failure to write the marker file. The caller is about to throw a more useful error, which says where the snapshot
-            // is.
+            // Ignore this error: the caller is about to throw a more useful error, which tells the operator where the snapshot is.
         }
     }
 

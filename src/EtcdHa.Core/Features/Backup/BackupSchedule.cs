@@ -44,8 +44,10 @@ internal sealed class BackupSchedule(ClusterContext context)
         return new EtcdBackupSchedule { Topology = topology, Time = now, Hosts = rows };
     }
 
-    /// <summary>Records the schedule in the topology and installs it. Hosts that changed run their backup at once, so that a failure is
-    /// seen now.</summary>
+    /// <summary>
+    /// Records the backup schedule in the topology and installs it on the hosts. Each changed host runs its backup service immediately, so
+    /// that the user sees any failure now.
+    /// </summary>
     /// <returns>The topology with the schedule.</returns>
     public async Task<EtcdTopology> RegisterAsync(
         IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, CancellationToken cancellationToken)
@@ -98,15 +100,16 @@ internal sealed class BackupSchedule(ClusterContext context)
         ScheduledBackups?[] found = await Task.WhenAll(
             members.Select(m => context.Hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
 
-        // If the hosts differ, take the schedule that deletes the fewest backups.
+        // If the hosts have different backup schedules, choose the schedule that keeps the most backups.
         EtcdBackupScheduleSettings? schedule = found.Where(host => host?.IsEnabled == true).Select(host => host!.Settings)
             .MaxBy(s => s?.KeepLast);
         return schedule is null ? current : Record(current, schedule);
     }
 
     /// <summary>
-    /// Updates the timers after a membership change, because each host's time slot depends on the member list. Takes a backup if no host
-    /// has one from the last interval. A failure on a host is only a warning, because the membership change has succeeded.
+    /// Updates the backup timers after a membership change, because each host's backup time depends on the member list. Also takes a backup
+    /// if the newest backup is older than the backup interval. A failure on a host is only a warning, because the membership change has
+    /// already succeeded.
     /// </summary>
     /// <returns>The topology, as returned by <see cref="AdoptAsync"/>.</returns>
     public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
@@ -186,7 +189,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // A wrong clock can date a backup in the future. Such a backup must not hide the real latest backup.
+    // Returns the backup status of one host. If a wrong clock has dated a backup in the future, that backup must not be reported in place
+    // of the real latest backup.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing

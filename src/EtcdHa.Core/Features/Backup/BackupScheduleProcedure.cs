@@ -31,7 +31,7 @@ internal sealed class BackupScheduleProcedure(
             : $"Back up {Topology} every {GoDuration.Format(schedule.Interval)} with a systemd timer, and keep the last "
                 + $"{schedule.KeepLast}";
 
-        // No member is disrupted, so the lock does not need a majority of the hosts.
+        // Changing the backup timers stops no member. So lock only the reachable hosts, even if they are not a majority.
         return Task.FromResult(new ProcedurePlan(summary, [change]) { Lock = token => Context.LockReachableAsync(members, token) });
     }
 

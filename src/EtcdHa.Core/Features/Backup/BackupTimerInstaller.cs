@@ -10,7 +10,10 @@ internal static class BackupTimerInstaller
 {
     private static readonly TimeSpan EnableTime = TimeSpan.FromMinutes(1);
 
-    /// <summary>Returns a query for the changes that an installation would make: one entry per step, with the timer last.</summary>
+    /// <summary>
+    /// Returns a query for the changes that installing the backup timer would make on a host. The result has one entry per installation
+    /// step, and the entry for the systemd timer is last.
+    /// </summary>
     public static HostQuery<IReadOnlyList<StepChange>> Query(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {
         IReadOnlyList<HostStep> steps = BackupUnits.Steps(topology, member, schedule);

@@ -57,8 +57,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
         }, cancellationToken);
 
-        // Sort by revision, not by time: a host's clock may have been wrong, or a recent backup may come from a lagging member. Remove
-        // duplicate paths, because hosts may share a backup folder.
+        // Sort the backups by revision, not by time: a host's clock may have been wrong, or a recent backup may come from a lagging member.
+        // List each path only once, because hosts may share a backup folder.
         string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
         [
@@ -72,7 +72,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // A manual restore resets the revision, so always download the most recent backup by time as well.
+        // Always download the backup with the latest time too, even if its revision is not the highest. A manual restore resets the
+        // revision, so the newest backup can have a low revision.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -92,9 +93,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Skip a backup that was already downloaded. The time alone is ambiguous, because its resolution is one second, so compare
-            // revisions too. A downloaded snapshot can have a higher revision than its file name on the host, which is chosen before the
-            // snapshot is taken.
+            // Skip a backup that was already downloaded. Compare the revision as well as the time, because the time has a resolution of
+            // only one second. The downloaded copy may have a higher revision than the file name on the host says, because that name is
+            // chosen before the snapshot is taken.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -107,8 +108,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             if (current is not null && backup.ClusterId != current)
             {
                 context.Events.Warning(
-                    $"{backup.Path} on {member} contains the data of another cluster, {backup.ClusterId}. The topology and manifests "
-                    + $"saved with it describe the current cluster, {current}.");
+                    $"The backup {backup.Path} on {member} contains the data of another cluster, {backup.ClusterId}. However, the "
+                    + $"topology and manifests that are saved with this backup describe the current cluster, {current}.");
             }
 
             view ??= await ObserveAsync(cancellationToken);
@@ -129,7 +130,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
-    // Without a usable client certificate etcd cannot be queried, but the backups can still be downloaded.
+    // Queries the state of the cluster. An unusable client certificate causes only a warning, because the backups can be downloaded without
+    // querying etcd.
     private async Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
     {
         try
@@ -206,7 +208,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Prefer the leader, which has the latest commits. Any healthy member is equally current: it just answered a linearizable read.
+    // Orders the members that a snapshot can be taken from: healthy members first, starting with the leader, which has the latest commits.
+    // The other healthy members are also up to date, because each has just answered a linearizable read.
     private EtcdQuorumMember[] OrderSources(ClusterView view)
     {
         EtcdQuorumMember[] able =
@@ -251,9 +254,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // Try the next member if this snapshot is damaged. Also try it if this snapshot differs from the other members' data, but
-                // only if the next member is healthy and more than two members are healthy. With two, no majority shows whose data is
-                // correct.
+                // Take the snapshot from the next member if this snapshot is damaged. Do the same if this snapshot differs from the other
+                // members' data, provided that the next member is healthy and at least three members are healthy. With only two healthy
+                // members, no majority shows whose data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))
@@ -282,7 +285,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         context.Events.Progress(member, "Checking the snapshot");
         EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
-            : throw new EtcdClusterException(EtcdError.SnapshotCorrupt, member, "its checksum does not match the file on the host");
+            : throw new EtcdClusterException(
+                EtcdError.SnapshotCorrupt, member, "the checksum of the downloaded copy does not match the file on the host");
     }
 
     private async Task<EtcdSnapshot> CheckAsync(

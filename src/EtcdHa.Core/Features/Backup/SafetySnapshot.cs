@@ -6,6 +6,7 @@ namespace EtcdHa.Core.Features.Backup;
 /// <summary>The snapshot that a procedure saves in the staging folder before a risky change.</summary>
 internal static class SafetySnapshot
 {
+    /// <summary>Returns the phase that saves a snapshot in the staging folder before a risky change.</summary>
     /// <param name="apply">Calls <see cref="SaveAsync"/> or <see cref="SaveOrRefuseAsync"/>.</param>
     public static Phase Phase(string id, ClusterContext context, PhaseStep apply) => new(id, "Save and verify a snapshot")
     {

@@ -19,7 +19,8 @@ internal sealed record BootedSnapshot(string Version, EtcdDataHash Hash, long Ke
 /// </summary>
 internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, EtcdMember member)
 {
-    // The binaries and the log need 200 MB. The rest is left free for other processes that write to the file system.
+    // The free disk space that the snapshot test requires in addition to the snapshot's data. The etcd binaries and the log need 200 MB,
+    // and the rest stays free for other processes.
     private const long ReserveBytes = 1 << 30;
 
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
@@ -27,6 +28,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private readonly string _folder = PosixShell.Quote("/var/lib/etcdha/boot." + Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
 
+    /// <summary>Uploads a snapshot to the host, and tests it by starting a temporary etcd from it.</summary>
     /// <param name="hasChecksum">False if the database lacks the trailing checksum that etcd's restore expects.</param>
     /// <param name="progress">Receives the number of bytes uploaded so far.</param>
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotBootFailed</c>: etcd does not start from the snapshot, or no
@@ -35,8 +37,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         RemoteFile file, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdProcess> running = await session.QueryAsync(EtcdProcess.Query(topology), cancellationToken);
-        // The binary will run as root, so copy it only from the process that holds the member's data. Any user could start a process that
-        // names the data directory or listens on the member's ports.
+        // The etcd binary is copied from a running process and will run as root. So trust only the process that has the member's data open:
+        // any user could start a process that merely names the data directory or listens on the member's ports.
         EtcdProcess own = running.FirstOrDefault(p => p.HoldsData)
             ?? throw NotBooted("the host has no running etcd to copy the binaries from");
         try
@@ -57,9 +59,9 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotBootFailed, session.HostName, why) { Subject = member };
 
-    // If the workstation disconnects, the host deletes the directory 15 minutes after the last write. If the host reboots first, the next
-    // snapshot test deletes it. The binaries are copied before the upload, because the member may exit during the upload and its process ID
-    // may be reused.
+    // Returns the script that creates the snapshot test's directory on the host. If the workstation disconnects, the host deletes that
+    // directory 15 minutes after the last write. After a reboot, the next snapshot test deletes it. The script copies the etcd binaries
+    // from the member's process before the snapshot is uploaded, because that process may exit during the upload and its ID may be reused.
     private string PrepareScript(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
         needed={{(2 * length) + ReserveBytes}}
@@ -85,8 +87,9 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
         """).ReplaceLineEndings("\n");
 
-    // The script avoids "endpoint health", which fails if the snapshot contains an alarm. It shortens the election timeout, because a
-    // single member has no peers to wait for. It waits for the socket, because a client that connects too early waits a full second.
+    // Returns the script that starts a temporary etcd from the snapshot. The script does not use "etcdctl endpoint health", which fails if
+    // the snapshot contains an alarm. It shortens the election timeout, because a single member has no peers to wait for. It waits until
+    // etcd's socket exists, because a client that connects too early loses a full second.
     private string BootScript(bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
         pid= timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
@@ -113,7 +116,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         }
     }
 
-    // Also runs after Ctrl+C. If the host is unreachable by now, its background job deletes the directory later.
+    // Deletes the snapshot test's directory from the host, even after Ctrl+C. If the host is unreachable, a background job on the host
+    // deletes the directory later.
     private async Task RemoveAsync()
     {
         try

@@ -5,6 +5,7 @@ namespace EtcdHa.Core.Features.Backup;
 /// <summary>Writes a snapshot file atomically. Only the owner can read the file.</summary>
 internal static class SnapshotFile
 {
+    /// <summary>Writes a snapshot to a temporary file, checks that file, and then renames it to its final path.</summary>
     /// <param name="path">The output file. The file must not exist, and its folder must exist.</param>
     /// <param name="write">Writes the content to the stream.</param>
     /// <param name="check">Receives the path of the temporary file, and throws if the file must be discarded.</param>
@@ -50,7 +51,10 @@ internal static class SnapshotFile
         }
     }
 
-    /// <summary>The error for a complete snapshot that stays under a temporary name. Its subject is that name.</summary>
+    /// <summary>
+    /// Creates the error for a complete snapshot that could not be renamed from its temporary path. The error's Subject is the temporary
+    /// path.
+    /// </summary>
     public static EtcdStagingException NotRenamed(string kept, string target, Exception cause)
         => new(cause, EtcdError.SnapshotRenameFailed, kept, target, cause.Message.TrimEnd('.'));
 }

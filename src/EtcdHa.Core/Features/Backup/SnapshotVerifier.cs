@@ -47,8 +47,9 @@ internal static class SnapshotVerifier
             }
         }
 
-        // For the revision that it has just compacted to, a member returns the hash from before the compaction. That hash covers history
-        // that the snapshot no longer has, so it is ignored. etcd reports the compact revision -1 if it has never compacted.
+        // Ignore a hash whose compact revision is older than the snapshot's, because that hash covers history that the snapshot no longer
+        // has. A member returns such a hash when it is queried for the revision that it has just compacted to. A compact revision of -1
+        // means that etcd has never compacted.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
         EtcdDataHash[] hashes =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
@@ -101,7 +102,7 @@ internal static class SnapshotVerifier
             Revision = booted.Hash.LatestRevision,
             Keys = booted.Keys,
             DataHash = booted.Hash.Hash,
-            // An etcd that has never stored a key is at revision 1.
+            // Expect at least revision 1, because etcd reports revision 1 even if it has never stored a key.
             HasSameData = booted.Hash.LatestRevision == Math.Max(1, RevisionOf(snapshot)) && booted.Keys == snapshot.Keys
                 && booted.Hash.Hash == HashOf(snapshot, booted.Hash.CompactRevision, cancellationToken),
             Duration = Stopwatch.GetElapsedTime(start),

@@ -63,7 +63,7 @@ internal sealed class CaProbes(
         }
         catch (EtcdConnectionException)
         {
-            // A port that the workstation cannot reach may still be reachable from the member's host.
+            // The direct connection from the workstation failed. Try to reach the port from the member's own host, through SSH.
             await using ISshTransport host = await hosts.ConnectAsync(member, limit);
             return await EtcdConnection.IsAcceptedAsync(new EtcdEndpoint(url, host.ConnectAsync), client, limit);
         }

@@ -59,7 +59,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         }.When(state is { Begun: null, HasStagedCa: false }),
         SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, null, token))
             .When(state is { Begun: null, IsLockedOut: false } && !request.SkipSnapshot),
-        new("record-rotation", "Record the rotation on the hosts, so that other commands detect it")
+        new("record-rotation", "Record the CA rotation on the hosts, so that other commands detect it")
         {
             Preconditions =
             [
@@ -79,7 +79,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     private Phase[] TrustBothCas(RotationState state) =>
     [
-        new("trust-both-cas", "Restart one member at a time with both CAs, and verify that it accepts clients of both")
+        new("trust-both-cas", "Restart one member at a time with the old and the new CA, and verify that it accepts clients of both")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", "restart etcd, unless it trusts both CAs already"),
             Apply = token => Rotator.TrustAsync(TrustBoth, areCutOff: false, token),
@@ -91,12 +91,14 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected")
         {
-            // A rollback does not check for unknown clients up front, because its first pass (trust both CAs) restores their access.
+            // A rollback does not check for unknown clients in advance, because it first makes the members trust both CAs again, which
+            // restores those clients' access.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // Copy the CAs again, because a control plane host that was added to the topology after the TrustBoth pass still has only one CA.
+        // Copy the old and the new CA again. A control plane host that was added to the topology after the TrustBoth phase still has only
+        // one of them.
         CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state)
             .When(request.Phase == Reissue && state.IsBeforeSigning),
 
@@ -110,10 +112,10 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         }.When(state is { IsBeforeSigning: true, HasOldKey: false } && !request.IsRollback),
         new("switch-signer", $"Make {Target} the signing CA")
         {
-            Pending = OnMembers($"write {Rotator.MemberCaPath}, and ca.key on the host that holds it"),
+            Pending = OnMembers($"write {Rotator.MemberCaPath}, and also ca.key if the host keeps the CA key"),
             Apply = token => Rotator.PlaceCaAsync(Reissue, token),
         },
-        new("reissue-certificates", "Reissue the members' certificates without a restart, and verify that they are served")
+        new("reissue-certificates", "Reissue the members' certificates without a restart, and verify that etcd presents them")
         {
             Pending = OnMembers($"replace the certificates in {Topology.CertificatesDirectory} that {Outgoing} signed"),
             Apply = Rotator.ReissueAsync,
@@ -130,15 +132,15 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state)
             .When(request.Phase == RemoveOldCa || state.Begun == RemoveOldCa),
-        new("remove-outgoing-ca", $"Restart one member at a time with only {Target}, and verify that it rejects {Outgoing}")
+        new("remove-outgoing-ca", $"Restart one member at a time to trust only {Target}, and verify that it rejects {Outgoing}")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it rejects {Outgoing} already"),
             Apply = token => Rotator.TrustAsync(RemoveOldCa, areCutOff: false, token),
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy only {Target} to the control plane", state),
 
-        // If the replacement of an expired CA was interrupted, it resumes here. The API servers may then still trust only the expired CA,
-        // so restart them.
+        // An interrupted replacement of an expired CA resumes at this point. The API servers may then still trust only the expired CA, so
+        // restart them.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
         CompareData(),
         DeleteOldKey(),
@@ -175,11 +177,11 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     private Phase RestartApiServers(string id, RotationState state)
     {
         var servers = new RotationApiServers([.. state.ControlPlane.Select(host => host.ApiServer)], Context);
-        return new(id, $"Restart one API server at a time, because it reads the CA only at start{servers.OutageNotice}")
+        return new(id, $"Restart one API server at a time, because an API server reads the CA only at startup{servers.OutageNotice}")
         {
             Preconditions = [token => servers.WarnAsync(isEtcdHealthy: !state.IsLockedOut, token)],
             Pending =
-                Change.OnHosts(state.ControlPlane.Select(host => host.Name), "restart the API server if it has not read the new file"),
+                Change.OnHosts(state.ControlPlane.Select(host => host.Name), "restart the API server if it has not read the new CA file"),
             Apply = token => servers.RestartAsync(Rotator.ApiServerCaPath, token),
         };
     }
@@ -188,7 +190,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     private Phase DeleteOldKey() => new("delete-outgoing-key", $"Delete the key of {Outgoing}")
     {
-        Pending = [.. StagedCaFiles, .. OnMembers("delete the rotation's record and key copy")],
+        Pending = [.. StagedCaFiles, .. OnMembers("delete the record of the CA rotation and the saved copy of the CA key")],
         Apply = Rotator.FinishAsync,
         IsPointOfNoReturn = true,
     };

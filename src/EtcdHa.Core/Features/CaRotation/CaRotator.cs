@@ -13,8 +13,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// The observation, checks and actions of <see cref="CaRotationProcedure"/>. Each action skips work that is already done. It detects this
-/// from the staging folder and from which CAs the members accept.
+/// Implements the individual steps of a CA rotation for <see cref="CaRotationProcedure"/>. Each step skips work that is already done. To
+/// detect such work, a step reads the staging folder and tests which CAs the members accept.
 /// </summary>
 internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
@@ -45,7 +45,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return new() { IsCleanupOnly = true };
         }
 
-        // Throw now if the requested -Phase cannot follow the rotation's current phase, before connecting to any control plane host.
+        // Validate -Phase before connecting to any control plane host. This call throws if the requested phase of the CA rotation is out of
+        // order.
         EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Phase, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
@@ -102,7 +103,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>: the next phase would lock these clients out.</exception>
+    /// <summary>Throws if etcd has clients that EtcdHa does not know, because continuing the CA rotation would lock them out.</summary>
+    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>.</exception>
     public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
         : throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
 
@@ -115,7 +117,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // During a rollback, every client still trusts the old CA, unless it was already removed.
+        // A rollback cannot lock out unknown clients, because they still trust the old CA. So skip this check in a rollback, unless the old
+        // CA was already removed.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
@@ -171,8 +174,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         cancellationToken);
 
     /// <summary>
-    /// Makes the members trust the CAs that a phase requires. etcd reads the CA file only at startup, so each member is restarted unless an
-    /// earlier run already restarted it.
+    /// Makes the members trust the CAs that the given phase of the CA rotation requires. etcd reads the CA file only at startup, so each
+    /// member is restarted. A member that an interrupted command already restarted is skipped.
     /// </summary>
     /// <param name="areCutOff">Whether the members reject all clients. If so, they all restart together.</param>
     public async Task TrustAsync(EtcdCaRotationPhase phase, bool areCutOff, CancellationToken cancellationToken)
@@ -213,7 +216,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Copies the CAs and the API server client certificate to each control plane host, and queries every member from there.
+    /// Copies the CA certificates and the API server's client certificate to each control plane host. Then verifies that each of these
+    /// hosts can query every member.
     /// </summary>
     public async Task CopyToControlPlaneAsync(RotationState state, CancellationToken cancellationToken)
     {
@@ -236,7 +240,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         return ForEachAsync(_files.PlaceAsync, cancellationToken);
     }
 
-    /// <summary>Reissues the certificates that the outgoing CA signed, and verifies every member.</summary>
+    /// <summary>Reissues the certificates that were signed by the CA that is being replaced. Then verifies every member.</summary>
     public async Task ReissueAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
@@ -264,7 +268,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         Report(done);
     }
 
-    /// <summary>Replaces an expired CA and all its certificates. They can be verified only after the members have restarted.</summary>
+    /// <summary>
+    /// Replaces an expired CA and all its certificates on the hosts. The new certificates are not verified here, because the members must
+    /// restart first.
+    /// </summary>
     public async Task ReplaceAllAsync(CancellationToken cancellationToken)
     {
         await PlaceCaAsync(EtcdCaRotationPhase.RemoveOldCa, cancellationToken);
@@ -342,14 +349,16 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // Ignore the member's connections to itself. Other members connect only to the peer port.
+                    // Skip connections from the member's own address. The other members need no such filter, because they connect to the
+                    // peer port, not the client port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // An API server on a member's host connects from the member's own address, so it must be detected by its process.
+                // Detect an API server on the member's host by its process. Its connections come from the member's own address, so the loop
+                // above skips them.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -405,7 +414,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    // Returns, by member name, the certificates that are not yet signed by the CA that the rotation keeps, or that etcd does not serve yet.
+    // Returns, by member name, the certificates that the CA rotation must still replace. These are certificates that the target CA did not
+    // sign, and certificates that differ from the one that etcd serves.
     private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;

@@ -17,7 +17,7 @@ internal static class ClientConnections
     public static HostQuery<IReadOnlyList<IPAddress>> OutgoingQuery(int port)
         => Query("own", string.Create(CultureInfo.InvariantCulture, $"\\([0-9A-F]*\\):[0-9A-F]* [0-9A-F]*:{port:X4}"));
 
-    // State 01 is an established connection.
+    // In /proc/net/tcp, the state 01 marks an established connection.
     private static HostQuery<IReadOnlyList<IPAddress>> Query(string name, string ends) => new(
         $"sed -n 's/^ *[0-9]*: {ends} 01 .*/{name}|\\1/p' /proc/net/tcp /proc/net/tcp6 2>/dev/null || :",
         answer => [.. answer.Values(name).Select(ListeningSocket.ReadAddress).Distinct()]);

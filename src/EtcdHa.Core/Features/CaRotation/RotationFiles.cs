@@ -23,8 +23,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         => session.QueryAsync(TextOf(path), cancellationToken);
 
     /// <summary>
-    /// Checks whether the outgoing CA has expired according to the host's clock. Before a rotation has started, checks all CAs that the
-    /// member trusts.
+    /// Checks whether the CA that the rotation replaces has expired, according to the host's clock. If no rotation has started yet, checks
+    /// whether all CAs that the member trusts have expired.
     /// </summary>
     public async Task<bool> HasExpiredAsync(HostSession session, CancellationToken cancellationToken)
     {
@@ -48,8 +48,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     }
 
     /// <summary>
-    /// Compares the CA files on a member's host with the staging folder. The CA key belongs on the host that the topology names. If the
-    /// topology names none, the key is replaced only on hosts that already have one.
+    /// Compares the CA certificate and key on a member's host with those in the staging folder. The CA key is expected only on the
+    /// topology's caKeyHost. If caKeyHost is not set, the key is expected on the hosts that already have a CA key.
     /// </summary>
     public async Task<(HostState State, IReadOnlyList<StepChange> Changes)> CompareAsync(
         EtcdMember member, HostSession session, CancellationToken cancellationToken)

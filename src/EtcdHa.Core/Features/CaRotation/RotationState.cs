@@ -31,6 +31,6 @@ internal sealed record RotationState
 
     public IReadOnlyList<ControlPlaneHost> ControlPlane { get; init; } = [];
 
-    /// <summary>Whether the members' certificates have not started to be reissued by the CA that the rotation keeps.</summary>
+    /// <summary>Whether the CA rotation has not yet begun to reissue the members' certificates.</summary>
     public bool IsBeforeSigning => Begun is null or EtcdCaRotationPhase.TrustBoth;
 }

@@ -16,8 +16,10 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
     /// </summary>
     public bool CanProbeBothCas => _probes.HasBothCas;
 
-    /// <summary>Probes a member once.</summary>
-    /// <returns>The probe results, and a description of the failure, which is null on success.</returns>
+    /// <summary>
+    /// Tests once, without retries, whether a member accepts client certificates from the old CA and the new CA as expected.
+    /// </summary>
+    /// <returns>The results of the test connections, and a description of the failure. The description is null on success.</returns>
     public async Task<(IReadOnlyList<EtcdCaProbe> Probes, string? Wrong)> TryAsync(
         EtcdMember member, CancellationToken cancellationToken)
     {
@@ -44,8 +46,9 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     public void Dispose() => _probes.Dispose();
 
-    // Returns whether a test connection had the wrong result for the phase of the CA rotation. The Reissue phase ignores connections made
-    // with the CA that is being removed, because in a rollback some members may never have trusted that CA.
+    // Returns whether a member accepted a test certificate that it should reject in this phase of the CA rotation, or the reverse. In the
+    // Reissue phase, only the test certificate from the CA that the rotation keeps is evaluated. During a rollback, some members may never
+    // have trusted the other CA.
     private bool IsUnexpected(EtcdCaProbe probe) => phase switch
     {
         EtcdCaRotationPhase.TrustBoth => !probe.IsAccepted,

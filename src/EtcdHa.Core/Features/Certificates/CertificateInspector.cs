@@ -12,9 +12,11 @@ namespace EtcdHa.Core.Features.Certificates;
 internal sealed class CertificateInspector(ISshConnector connector, CertificateReview review, OperationLog log, CancellationToken limit)
 {
     /// <summary>
-    /// Reports the certificates in a member's files and on its ports. If only the files or only the ports are reachable, reports those.
+    /// Reports the certificates that are stored on a member's host, and those that the member presents on its ports. If one of these two
+    /// sources is unreachable, the other is still reported.
     /// </summary>
-    /// <param name="place">A template for the results: it has the member and the values that all of its certificates share.</param>
+    /// <param name="place">A template that is copied for each result. It contains the member and the values that all its certificates
+    /// share.</param>
     /// <param name="host">Resolves the SSH target of the member's host.</param>
     /// <param name="directFirst">Whether to try a direct connection to the ports first. If false, only SSH is used.</param>
     /// <exception cref="EtcdHaException">The host could not be inspected.</exception>

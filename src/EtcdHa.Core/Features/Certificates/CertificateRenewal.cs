@@ -30,8 +30,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // Whether the members' private keys were absent from the staging folder before this renewal. One member without keys is enough, because
-    // an interrupted renewal may have left another member's keys behind.
+    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. True as soon as any
+    // member's keys are missing, because an interrupted renewal may have left the keys of other members in the folder.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
     /// <summary>
@@ -160,7 +160,10 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         await PlaceAsync(await context.Hosts.OpenAsync(renewal.Member, cancellationToken), renewal, cancellationToken);
     }
 
-    /// <summary>Deletes the keys that were copied to hosts from the staging folder, if the folder held no member keys before.</summary>
+    /// <summary>
+    /// Deletes the new private keys from the staging folder after they were copied to the hosts. Does nothing if the folder already held
+    /// the members' keys before the renewal.
+    /// </summary>
     public void Dispose()
     {
         foreach (EtcdMember member in _hadNoKeys ? _placed.Distinct() : [])
@@ -231,7 +234,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
-    // The staged certificate may be older than the host's if another workstation has renewed it since.
+    // Checks whether the staging folder's certificate differs from the host's and is not older. It can be older if another workstation has
+    // renewed the host's certificate.
     private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
@@ -239,7 +243,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         return staged?.Sha256 != there.Sha256 && !(there.NotBefore > staged?.NotBefore);
     }
 
-    // If etcd reads its certificates from other paths, a renewal would have no effect.
+    // Throws if etcd reads its certificates from outside the topology's certificates directory. A renewal writes only to that directory, so
+    // it would have no effect.
     private void RequireExpectedPaths(HostSession session, EtcdMember member, ObservedCertificates seen)
     {
         string[] others =
@@ -277,7 +282,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         throw new EtcdCertificateException(EtcdError.PeerCertificateRejected, member, names) { Subject = member };
     }
 
-    // An unreachable member does not count as a rejection.
+    // Checks whether another member rejects the given peer certificate. Returns false if that member is unreachable.
     private async Task<bool> IsRefusedAsync(
         ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
     {
@@ -295,7 +300,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    // Every CA file that etcd uses must contain the signing CA, because peers and clients can have different CA files.
+    // Throws unless every CA file that etcd uses contains the CA that signs the new certificates. etcd can have separate CA files for peers
+    // and for clients.
     private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair ca, ObservedCertificates seen)
     {
         string signer = CertificateDocument.TryRead(ca.CertificatePem, out _)!.Sha256;
@@ -336,8 +342,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    // Returns the client credentials for verifying a renewed member: the healthcheck client certificate if it was just renewed. Otherwise,
-    // a temporary certificate is preferred, because the existing one may have expired.
+    // Returns the client credentials for verifying a member after a certificate renewal. Uses the healthcheck client certificate if it was
+    // just renewed. Otherwise, issues a temporary certificate if possible, because the healthcheck client certificate may have expired.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
@@ -371,7 +377,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
-        // If the server certificate is not being renewed and has expired, the member cannot be queried.
+        // Expect a response from the member only if it responded before the renewal, or if it gets a new server certificate. A member that
+        // keeps an expired server certificate cannot be queried.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);

@@ -6,6 +6,10 @@ namespace EtcdHa.Core.Features.Certificates;
 /// <summary>Compares a member's certificate files with the certificates that it serves.</summary>
 internal static class MemberCertificates
 {
+    /// <summary>
+    /// Returns one row for each certificate file of a member and for each certificate that its ports presented. Each file is compared with
+    /// the corresponding presented certificate.
+    /// </summary>
     /// <param name="place">A template for the results, with the values that all of the member's certificates share.</param>
     /// <param name="files">The certificate files on the host, or null if the host could not be inspected.</param>
     /// <param name="shown">The certificates that the member's ports presented.</param>
@@ -30,7 +34,8 @@ internal static class MemberCertificates
         }
     }
 
-    // etcd rereads its certificate files for each connection. If a port serves a different certificate, the process reads other files.
+    // Adds a finding if a port serves a certificate that differs from the certificate file. etcd rereads its certificate files for each
+    // connection, so a difference means that etcd uses a different file.
     private static EtcdCertificateStatus Compared(EtcdCertificateStatus file, EtcdCertificateStatus? served)
         => served?.Sha256 is null ? file : file with
         {

@@ -9,7 +9,7 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>The operator's options for a certificate renewal.</summary>
-/// <param name="Names">kubeadm's base names of the certificates.</param>
+/// <param name="Names">The certificates to renew, by kubeadm's base names, such as <c>etcd/server</c>.</param>
 internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOnlyCollection<string> Names)
 {
     /// <summary>Renews only certificates that are invalid or expire within this time; null renews all.</summary>
@@ -48,6 +48,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
     private readonly CertificateRenewal _renewal;
     private readonly ControlPlaneHosts _controlPlane;
 
+    /// <summary>Creates a certificate renewal. A new key algorithm is refused unless all certificates of all members are renewed.</summary>
     /// <exception cref="EtcdTopologyException"><c>KeyAlgorithmIsClusterWide</c>.</exception>
     public RenewalProcedure(ClusterContext context, RenewalRequest request)
         : base(context)
@@ -83,14 +84,14 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         MemberRenewal[] signed = [.. state.Members.Except(requested)];
         return new($"Renew certificates of {Topology} without a restart",
         [
-            // Save the new SANs and key algorithm in the topology. Otherwise, the next renewal, which reads them from there, would drop
-            // them.
+            // Save the new SANs and key algorithm in the topology. The next renewal reads both from the topology, and would otherwise go
+            // back to the old values.
             new Phase("update-topology", "Record the new SANs and key algorithm")
             {
                 Pending =
                 [
                     .. Change.OnWorkstation("update the topology"),
-                    .. Change.On(signed.Select(m => m.Member), $"update {MemberSteps.KubeadmConfigPath} in the next phase"),
+                    .. Change.On(signed.Select(m => m.Member), $"update {MemberSteps.KubeadmConfigPath} during the renewal"),
                 ],
                 Apply = _ => RecordAsync(),
             }.When(_request.ChangesTopology && state.Members.Count + state.ControlPlane.Count > 0),

@@ -14,9 +14,12 @@ namespace EtcdHa.Core.Features.Certificates;
 /// <param name="directFirst">Whether to try a direct connection first. If false, only SSH is used.</param>
 internal sealed class ServedCertificates(ISshConnector connector, bool directFirst)
 {
-    /// <summary>Reads the certificates of both ports. If a port fails or times out, its result contains the error message.</summary>
+    /// <summary>
+    /// Reads the certificates that a member presents on its client port and its peer port. If a port fails or times out, the result for
+    /// that port contains the error message.
+    /// </summary>
     /// <param name="host">Resolves the SSH target of the member's host.</param>
-    /// <param name="limit">Stops the wait for an answer.</param>
+    /// <param name="limit">Cancels the wait for the ports to respond.</param>
     public async Task<IReadOnlyList<PresentedCertificate>> ReadAsync(
         EtcdTopology topology, EtcdMember member, Func<ResolvedSshTarget> host, CancellationToken limit)
         => await Task.WhenAll(

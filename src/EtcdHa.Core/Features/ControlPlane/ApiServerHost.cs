@@ -11,9 +11,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Restarts and verifies the API server of one control plane host. A restart is a single atomic replacement of the manifest, and the
-/// kubelet does the rest. So the host always has a manifest, even if the workstation dies. The changed manifest is a new pod, which does
-/// not inherit the crash back-off of the old pod.
+/// Restarts and verifies the API server of one control plane host. To restart the API server, this class atomically replaces its manifest,
+/// and the kubelet then starts a new pod. The host therefore always has a manifest, even if the workstation crashes. The new pod does not
+/// inherit the old pod's CrashLoopBackOff delay.
 /// </summary>
 /// <param name="connect">Opens another connection to the host, for the readiness check.</param>
 /// <param name="timeout">How long to wait for the API server to become ready.</param>
@@ -31,7 +31,7 @@ internal sealed class ApiServerHost(
 
     public string HostName => session.HostName;
 
-    /// <summary>The result of the last inspection.</summary>
+    /// <summary>The state of the host's API server, as <see cref="InspectAsync"/> last read it.</summary>
     public HostApiServer Found
     {
         get => _found ?? throw new InvalidOperationException($"{HostName} has not been inspected.");
@@ -42,7 +42,7 @@ internal sealed class ApiServerHost(
     public bool Exists => Found.Text.Length > 0 || Found.Processes.Count > 0;
 
     /// <summary>Why the API server cannot be restarted through its manifest; null if it can.</summary>
-    public string? RestartObstacle => Found.Manifest is null ? $"it is not a static pod in {HostApiServer.Path}"
+    public string? RestartObstacle => Found.Manifest is null ? $"the API server is not a static pod in {HostApiServer.Path}"
         : Found.File.Kind != PathKind.File || RestartedPod.Annotate(Found.Text, clock.GetUtcNow()) is null
             ? $"{HostApiServer.Path} is not a regular file in kubeadm's format"
         : !Found.IsKubeletRunning ? "the kubelet is not running"
@@ -65,6 +65,7 @@ internal sealed class ApiServerHost(
         }
     }
 
+    /// <summary>Throws if the API server cannot be restarted by changing its manifest.</summary>
     /// <exception cref="EtcdHostException"><c>ApiServerManualRestartRequired</c>.</exception>
     public void RequireRestartable()
     {
@@ -87,7 +88,9 @@ internal sealed class ApiServerHost(
         return [.. steps.Select(step => step with { Change = EtcdChange.Restarted, Reason = $"set {RestartedPod.Annotation}" })];
     }
 
-    /// <summary>Waits until the API server is ready with the manifest from the last inspection.</summary>
+    /// <summary>
+    /// Waits until the API server is ready and uses the etcd endpoints of its manifest, as <see cref="InspectAsync"/> last read it.
+    /// </summary>
     /// <param name="old">The old API server processes, which must have exited.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerRestartTimeout</c>.</exception>
     public async Task RequireReadyAsync(IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
@@ -124,8 +127,10 @@ internal sealed class ApiServerHost(
         return await FilePlacement.PlaceAsync(session, changes, state, new StepTools(log), cancellationToken);
     }
 
-    /// <summary>Waits for an API server that was started with these endpoints and is ready. Restarts the kubelet once if it does not
-    /// start the API server.</summary>
+    /// <summary>
+    /// Waits until the API server is ready and uses the given etcd endpoints. If the kubelet does not start the API server, the kubelet is
+    /// restarted once.
+    /// </summary>
     /// <param name="old">The old API server processes, which must have exited.</param>
     /// <returns>Null if the API server is ready; otherwise the reason why it was not ready at the timeout.</returns>
     public async Task<string?> WaitAsync(
@@ -149,9 +154,10 @@ internal sealed class ApiServerHost(
                     await RestartKubeletAsync(cancellationToken);
                 }
 
-                why = now.Processes.Any(p => old.Any(o => (o.Id, o.StartedAt) == (p.Id, p.StartedAt))) ? "the old process is still running"
+                why = now.Processes.Any(p => old.Any(o => (o.Id, o.StartedAt) == (p.Id, p.StartedAt)))
+                    ? "the old kube-apiserver process is still running"
                     : now.Processes is [] ? "no kube-apiserver process is running"
-                    : !now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? "the API server uses different etcd endpoints"
+                    : !now.Processes.All(p => p.Servers.SequenceEqual(endpoints)) ? "the API server uses unexpected etcd endpoints"
                     : await ApiServerHealth.ProblemAsync(connect, UrlOf(now.Manifest), cancellationToken, WarnNotVerified);
             }
             catch (EtcdHaException e) when (e is EtcdSshException or EtcdTimeoutException)
@@ -163,8 +169,9 @@ internal sealed class ApiServerHost(
         return why;
     }
 
-    // A kubelet that has not reached an API server since it started deletes no pod, so the new static pod waits for the old one forever.
-    // A restart of the kubelet makes it forget the old pod, and also the crash back-off.
+    // Restarts a kubelet that does not start the new API server pod. A kubelet that has never reached an API server deletes no pods, so the
+    // new static pod would wait forever for the old pod to go away. The restart makes the kubelet forget the old pod and its
+    // CrashLoopBackOff delay.
     private async Task RestartKubeletAsync(CancellationToken cancellationToken)
     {
         log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");

@@ -25,8 +25,9 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
     /// <summary>
-    /// Restarts every API server, even the last ready one, starting with those that are not ready. If an API server was ready and does not
-    /// recover, the remaining ones are not restarted. The failure of an API server that was not ready before does not stop the rollout.
+    /// Restarts all given API servers one at a time, even if no other API server is ready. API servers that are not ready go first. If an
+    /// API server was ready before its restart and does not recover, the remaining API servers are skipped. Other failures do not stop the
+    /// rollout.
     /// </summary>
     /// <param name="restart">Restarts an API server. Throws unless the API server is ready afterwards.</param>
     /// <returns>The restarts that failed.</returns>
@@ -37,7 +38,7 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         List<(string, EtcdHaException)> failures = [];
         foreach (T server in await NotReadyFirstAsync(chosen, cancellationToken))
         {
-            // Checked again, because an API server can become ready while the ones before it restart.
+            // Check the readiness again, because this API server may have become ready while the previous API servers were restarting.
             bool wasReady = await server.IsReadyAsync(cancellationToken) != false;
             try
             {

@@ -72,7 +72,8 @@ internal sealed class ApiServerUpdate(
         StagedClient staged = client.ClientOf(member);
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
-        // A plain restart needs only one healthy member, because a restore may have left a lost member that still needs repair.
+        // If the API server is only restarted and its endpoints stay the same, one healthy etcd member is enough. After a restore, a lost
+        // member may still be waiting for repair.
         return DescribeUnusableMembers(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
             ? throw Refused(EtcdError.ApiServerEndpointCheckFailed, unserved)
             : staged;

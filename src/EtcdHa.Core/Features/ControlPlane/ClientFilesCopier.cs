@@ -53,8 +53,9 @@ internal static class ClientFilesCopier
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
-    // Throws if the control plane host has a newer client certificate than the staging folder. The general check for a stale staging folder
-    // covers only the members' hosts. A certificate that equals any member's staged client certificate never counts as newer.
+    // Throws if the control plane host has a newer client certificate than the staging folder, which means that the folder is outdated.
+    // Other checks for an outdated folder inspect only the members' hosts. The host's certificate is accepted if the staging folder has the
+    // same certificate for any member.
     private static async Task RefuseOlderAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {

@@ -9,7 +9,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Copies the CA certificate and an API server client certificate to control plane hosts. Reports each host's result as a detail event.
+/// Copies the etcd CA certificate and an API server client certificate to control plane hosts. Adds each host's result to the Details of
+/// the operation.
 /// </summary>
 /// <param name="member">The member whose client certificate is copied.</param>
 /// <param name="given">The control plane hosts, or null to use the topology's hosts.</param>
@@ -68,13 +69,15 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         Context.Events.Verbose($"connecting to {target.ToPath()}");
 
-        // Record this host's own outcome in its journal, because its session closes before the outcome of the whole command is known.
+        // Give this host its own HostRun, so that its journal records whether this host succeeded. The outcome of the whole command is not
+        // yet known when this host's session closes.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
             session, Topology, Read(), directory, ReplacesCa, new StepTools(Context.Log), cancellationToken);
 
-        // Add each host to the topology as soon as it has the files, so that the host stays listed even if the command is interrupted.
+        // Add each control plane host to the topology as soon as its files are copied. The host is then listed even if the command is
+        // interrupted later.
         lock (_recording)
         {
             TopologyRecorder.Record(Topology, Context.StagingPath, copy => With(copy, [host]), Context.Events.Warning);
@@ -89,10 +92,12 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDirectory = directory };
 
-        // Keep the existing entry of a host that is already listed, because the operator's topology file may use relative paths.
+        // Unless the operator specified the hosts for this command, do not overwrite a host that the topology already lists. The existing
+        // entry may use relative paths, which would be lost.
         return copy.WithControlPlaneHosts(hosts.Where(h => given is not null || copy.FindControlPlaneHost(h) is null));
     }
 
-    // The key is read for each host, so that it is not kept in memory.
+    // Reads the client certificate and key from the staging folder. They are read again for each host, so that the private key does not
+    // stay in memory.
     private StagedClient Read() => StagedMember.ReadClient(Context.StagingPath, Topology, member, Context.Clock.GetUtcNow());
 }

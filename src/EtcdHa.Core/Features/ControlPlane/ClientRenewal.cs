@@ -10,8 +10,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Renews the API server's etcd client certificate on one control plane host, and queries every member from that host with it. No restart
-/// is needed, because the API server rereads the certificate for each connection.
+/// Renews the API server's etcd client certificate on one control plane host. Then tests the new certificate by connecting from that host
+/// to every member. The API server is not restarted, because it rereads the certificate for each connection.
 /// </summary>
 /// <param name="session">The session to the control plane host. It must allow changes.</param>
 /// <param name="fromThere">Queries the members from that host.</param>
@@ -30,9 +30,9 @@ internal sealed class ClientRenewal(
     /// <summary>Checks whether the certificate that <see cref="ObserveAsync"/> found is invalid or expires within the given time.</summary>
     public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
 
-    /// <summary>Inspects the client certificate files on the host. Changes nothing.</summary>
-    /// <param name="mustBeOurs">Whether to throw if the API server reads its certificates from paths other than those this class
-    /// writes.</param>
+    /// <summary>Inspects the API server's etcd client certificate files on the control plane host. Changes nothing.</summary>
+    /// <param name="mustBeOurs">Whether to throw if the API server reads its certificates from different paths than this class writes
+    /// to.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
     {
@@ -48,12 +48,15 @@ internal sealed class ClientRenewal(
             : found.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
     }
 
-    /// <param name="member">The member whose client certificate is copied; any member's certificate works. If the staging folder does not
-    /// have its key, a new certificate is issued for this host.</param>
-    /// <param name="replaceCa">Whether to replace a different CA certificate on the host too.</param>
-    /// <returns>The certificate, and every member's answer.</returns>
-    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use
-    /// another etcd cluster.</exception>
+    /// <summary>
+    /// Copies an etcd client certificate for the API server to the control plane host, and tests it against every member.
+    /// </summary>
+    /// <param name="member">The member whose API server client certificate is copied; any member's certificate works. If the staging folder
+    /// does not have the certificate's key, a new certificate is issued instead.</param>
+    /// <param name="replaceCa">Whether to also replace the host's CA certificate if it differs from the cluster's CA.</param>
+    /// <returns>The renewed certificate, and the health check result of every member.</returns>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use another
+    /// etcd cluster.</exception>
     public async Task<(EtcdCertificateRenewal Renewed, IReadOnlyList<EtcdEndpointHealth> Answers)> RenewAsync(
         EtcdMember member, CancellationToken cancellationToken, bool replaceCa = false)
     {
@@ -84,15 +87,15 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Copies the client files that are missing or different on the host. A valid certificate on the host is kept if the staging folder has
-    /// no client key, because it could only be replaced by a newly issued one.
+    /// Copies the API server's etcd client files to the control plane host if they are missing or different there. If the staging folder
+    /// has no client key, a valid certificate on the host is kept, to avoid issuing a new one needlessly.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use
     /// another etcd cluster.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        // Leave a valid client certificate on the host alone if the staging folder has no client key. Still pass the CA file, so that the
-        // copy fails if the host's CA, against which that certificate was validated, is not the members' CA.
+        // If the staging folder has no client key and the host's client certificate is valid, keep that certificate. Still pass the CA file
+        // to the copier, which fails if the host trusts a different CA than the members do.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
             session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),
@@ -106,7 +109,8 @@ internal sealed class ClientRenewal(
         => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Issue(member);
 
     /// <summary>
-    /// Queries every member from the host with the given client certificate. The certificate does not need to be on the host.
+    /// Connects from the control plane host to every member with the given client certificate, and checks each member's health. The
+    /// certificate does not need to be installed on the control plane host.
     /// </summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
@@ -116,7 +120,7 @@ internal sealed class ClientRenewal(
         return [.. answers.Select(row => row with { StagingPath = stagingPath })];
     }
 
-    /// <summary>Throws if any member did not give a healthy answer to the client.</summary>
+    /// <summary>Throws if the health check with the API server's client certificate failed for any member.</summary>
     /// <exception cref="EtcdClusterException"><c>ClientVerificationFailed</c>.</exception>
     public void RequireServed(IReadOnlyList<EtcdEndpointHealth> answers)
     {

@@ -2,10 +2,10 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>The host steps that install the files a control plane host needs to connect to etcd.</summary>
+/// <summary>Describes how to install the etcd CA certificate, client certificate and client key on a control plane host.</summary>
 internal static class ClientSteps
 {
-    /// <summary>Returns the certificates directory without a trailing slash, as the steps require.</summary>
+    /// <summary>Validates the path of a certificates directory, and returns the path without a trailing slash.</summary>
     /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: the path is not absolute, or is the root directory.</exception>
     public static string CertificatesDirectory(string path)
     {

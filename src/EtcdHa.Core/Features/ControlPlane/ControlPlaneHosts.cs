@@ -5,9 +5,9 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>A connected control plane host.</summary>
-/// <param name="Member">The member whose client certificate the host gets. A host that runs a member gets that member's
-/// certificate.</param>
+/// <summary>A control plane host with an open SSH connection.</summary>
+/// <param name="Member">The etcd member whose client certificate is copied to this host. If the host also runs an etcd member, that member
+/// is used.</param>
 internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiServer, EtcdMember Member)
 {
     public HostSession Session => ApiServer.Session;

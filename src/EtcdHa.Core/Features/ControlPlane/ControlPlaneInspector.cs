@@ -8,7 +8,8 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <summary>Reads the etcd endpoints that are configured on a control plane host, and compares them with the topology's members.</summary>
 internal static class ControlPlaneInspector
 {
-    // An endpoint may refer to a member by a DNS name, or by 127.0.0.1 on the member's own host. The script resolves both.
+    // The script that resolves an API server's etcd endpoints to member addresses. An endpoint may use a DNS name, or 127.0.0.1 if the
+    // member runs on the same host.
     private const string Script = """
         addresses_of() {
             for address in $(getent ahosts "$1" 2>/dev/null | cut -d' ' -f1 | sort -u); do
@@ -22,8 +23,8 @@ internal static class ControlPlaneInspector
         """;
 
     /// <summary>
-    /// Compares the endpoints in the API server's manifest with the members. Also compares those of a running API server that was started
-    /// with different endpoints.
+    /// Compares the etcd endpoints in the API server's manifest with the topology's members. If the running API server process has
+    /// different endpoints than its manifest, the process's endpoints are compared too.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>.</exception>
     public static async Task<(HostApiServer Server, IReadOnlyList<EtcdExternalEndpoint> Rows)> InspectApiServerAsync(
@@ -46,7 +47,10 @@ internal static class ControlPlaneInspector
         ]);
     }
 
-    /// <summary>Checks whether the manifest in the result of <see cref="InspectApiServerAsync"/> lists at least one member.</summary>
+    /// <summary>
+    /// Checks whether the API server's manifest lists at least one member of the topology as an etcd endpoint. The rows come from
+    /// <see cref="InspectApiServerAsync"/>.
+    /// </summary>
     public static bool UsesMembers(IEnumerable<EtcdExternalEndpoint> rows) => rows.Any(
         r => r is { Source: EtcdExternalSource.Manifest, State: not (EtcdExternalState.NotMember or EtcdExternalState.Missing) });
 

@@ -13,7 +13,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
 {
     private readonly ControlPlaneHosts _hosts = new(context, clientMember);
 
-    /// <summary>Whether to also change an API server that currently uses none of the members.</summary>
+    /// <summary>Whether an API server may be reconfigured even if none of its current etcd endpoints belongs to this cluster.</summary>
     public bool MayReplaceOtherEtcd { get; init; }
 
     /// <summary>Whether to also restart API servers that already use the members.</summary>
@@ -70,7 +70,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
             await server.ObserveAsync(MayReplaceOtherEtcd, cancellationToken);
             servers[server] = host.Member;
 
-            // All hosts share one ConfigMap, so the first host that can read it is enough.
+            // All control plane hosts share the kubeadm-config ConfigMap, so read it only from the first host that has access to it.
             if (kubeadm is null && await host.Session.QueryAsync(KubeadmConfigMap.Query, cancellationToken) is { } found)
             {
                 kubeadm = new(Topology, Context.StagingPath, host.Session, found);

@@ -99,7 +99,7 @@ internal sealed partial class ClusterImporter(
             CaKeyHost = await FindCaKeyHostAsync(hosts, [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))], cancellationToken),
         };
 
-        // The CA certificate must exist, because it was used to query etcd.
+        // This lookup cannot fail, because the import has already used the CA certificate to query etcd.
         string ca = certificates[KubeadmCertificates.CaName];
         return new(
             TopologyRules.Validate(topology).Topology,
@@ -154,11 +154,12 @@ internal sealed partial class ClusterImporter(
     {
         return arguments.All(a => PlaceOf(a).Success) ? [.. arguments.OrderBy(a => PlaceOf(a).Index)] : [.. arguments];
 
-        // Finds the argument in kubeadmcfg.yaml, where it is a list item (v1beta4) or a map entry (older kubeadm APIs).
+        // Finds an extra etcd argument in kubeadmcfg.yaml. The argument is a list item in v1beta4, and a map entry in older kubeadm APIs.
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    // If several hosts have the CA key, prefer the host that the known topology names. The other copies are later reported as differences.
+    // Finds the member whose host has the CA key. If several hosts have the key, prefers the caKeyHost of the topology that the import
+    // started with. The copies on other hosts are later reported as differences from the topology.
     private async Task<string> FindCaKeyHostAsync(
         ClusterHosts hosts, IReadOnlyList<(EtcdMember Host, string Path)> places, CancellationToken cancellationToken)
     {
@@ -236,8 +237,8 @@ internal sealed partial class ClusterImporter(
     private static EtcdMember WithSshTarget(EtcdMember member)
         => member with { SshTarget = member.SshTarget ?? new EtcdSshTarget(member.Address, null, null) };
 
-    // Uses the SSH settings of the known topology. An unlisted host is reached at its peer URL's address, with the first host's SSH
-    // settings.
+    // Returns the SSH target for an entry of etcd's member list, taken from the topology that the import started with. If that topology
+    // lacks the member, uses the address in the member's peer URL and the first member's SSH settings.
     private EtcdMember HostOf(EtcdClusterMember entry)
     {
         string host = MemberUrl.Parse(entry.PeerUrls[0])?.Host ?? entry.PeerUrls[0];
@@ -269,7 +270,8 @@ internal sealed partial class ClusterImporter(
     private static ObservedSettings Settings(
         string? kubernetesVersion, IReadOnlyList<ObservedHost> hosts, IReadOnlyDictionary<string, string> certificates)
     {
-        // The kubeadm guide puts kubeadmcfg.yaml in a different place on the first host, so take it from any host that has it.
+        // Read kubeadmcfg.yaml from any host that has it, because the kubeadm HA etcd guide puts the file in a different place on the first
+        // host.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = Certificate(certificates, KubeadmCertificates.ServerName);
         TimeSpan? ofCa = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));
@@ -287,8 +289,9 @@ internal sealed partial class ClusterImporter(
         string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;
     }
 
-    // Since 1.28, kubeadm backdates certificates by five minutes. A validity that is not a whole number of hours was not configured: it
-    // comes from a leaf certificate that was shortened to its CA's expiry.
+    // Infers the configured validity period from a certificate. kubeadm 1.28 and later backdate certificates by five minutes, so those
+    // minutes are ignored. Returns null unless the period is a whole number of hours, because any other period means that the certificate
+    // was shortened to its CA's expiry.
     private static TimeSpan? ValidityOf(CertificateDocument? certificate)
     {
         TimeSpan lifetime = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;

@@ -5,10 +5,13 @@ namespace EtcdHa.Core.Features.Import;
 /// <summary>Identifies the cluster that a stale topology describes, when its hosts may now belong to different clusters.</summary>
 internal static class ClusterRecognition
 {
-    /// <summary>Returns the cluster's current ID; null if no host can be shown to belong to the cluster.</summary>
-    /// <param name="stale">The stale topology.</param>
+    /// <summary>
+    /// Returns the current ID of the cluster that an outdated topology describes. Null if none of the hosts can be shown to belong to that
+    /// cluster.
+    /// </summary>
+    /// <param name="stale">The outdated topology.</param>
     /// <param name="ca">The CA certificate in the staging folder, or null.</param>
-    /// <param name="hosts">The listed hosts that answered.</param>
+    /// <param name="hosts">The hosts of that topology that responded.</param>
     public static string? Identify(EtcdTopology stale, string? ca, IReadOnlyList<SurveyedHost> hosts)
     {
         IGrouping<string, SurveyedHost>[] clusters =
@@ -16,8 +19,8 @@ internal static class ClusterRecognition
         IGrouping<string, SurveyedHost>? known = clusters.FirstOrDefault(
             g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
 
-        // Recognize the cluster by its CA and member names too, because a restore keeps those but changes the cluster ID. Prefer the ID
-        // that a majority has, because a host that missed the restore still has the old ID.
+        // A restore changes the cluster ID but keeps the CA and the member names, so also recognize the cluster by those two. If the hosts
+        // have different cluster IDs, prefer the majority's ID, because a host that missed the restore still has the old ID.
         string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
         IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
         string? id = related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
@@ -26,14 +29,14 @@ internal static class ClusterRecognition
             return id;
         }
 
-        // After both a restore and a CA rotation, only the member names still match. That is weak evidence, so accept it only if every
-        // listed host has answered.
+        // If the cluster was both restored and given a new CA, only its member names still match the topology. Names are weak evidence, so
+        // rely on them only if every host of the topology has responded.
         if (clusters.Length > 0)
         {
             return hosts.Count == stale.Members.Count ? clusters.FirstOrDefault(IsMajority)?.Key : null;
         }
 
-        // No host has data, so derive the cluster ID from a manifest.
+        // No host has etcd data, so compute the cluster ID from the etcd manifest on one of the hosts.
         return hosts.FirstOrDefault(h => HasListedName(h) && h.Trusts(ca)) is { } host ? IdOfManifest(stale, host) : null;
 
         bool IsMajority(IEnumerable<SurveyedHost> cluster) => cluster.Count(HasListedName) > stale.Members.Count / 2;

@@ -33,8 +33,8 @@ internal sealed class ClusterRefresher(
             ImportedStaging.RequireEmptyOrImported(stagingPath);
         }
 
-        // Ignore a staging folder that belongs to another cluster. That cluster may have taken over one of the addresses, and would be
-        // mistaken for this one.
+        // Ignore the staging folder if it belongs to another cluster. Otherwise, if that cluster now uses one of the topology's addresses,
+        // it could be mistaken for the cluster that is being refreshed.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
         string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
@@ -90,13 +90,15 @@ internal sealed class ClusterRefresher(
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
 
-    // If the recorded CA key host has its CA certificate but not the key, the key was moved or deleted.
+    // Returns the name of the member whose host has the CA key. If the recorded host has the CA certificate but no longer has the key, the
+    // key was moved or deleted. The result is then another member that has the key, or "none".
     private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
         => members.Any(m => m.Member.Name == decided && m.Host is { Ca: not null, Decisions.HasCaKey: false })
             ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
             : decided;
 
-    // The CA key stays with its member through a rename, and leaves the cluster with a member that was removed.
+    // Returns the name of the member that has the CA key after the refresh. If that member was renamed, returns its new name. If it was
+    // removed, returns "none".
     private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)
     {
         EtcdTopology decided = StagedTopology.WithCaKeyHost(given, staged);
@@ -229,8 +231,8 @@ internal sealed class ClusterRefresher(
         HostKeyPolicy = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
     };
 
-    // Returns the refreshed member. It is based on the stale topology's member with the same name or, after a rename, with the same
-    // address.
+    // Builds a topology member from an entry of etcd's member list. The new member is based on the member of the outdated topology that has
+    // the same name. If the member was renamed, it is matched by its address instead.
     private EtcdMember Member(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, SurveyedHost? host)
     {
         MemberUrl url = UrlOf(entry);

@@ -7,8 +7,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>
-/// Copies settings from the hosts into a topology: versions, extra arguments, ports, SANs and the key algorithm. A value that still matches
-/// the hosts stays where and how the operator wrote it.
+/// Copies settings from the hosts into a topology: versions, extra arguments, ports, SANs and the key algorithm. A setting that already
+/// matches the hosts is left exactly as the user wrote it.
 /// </summary>
 internal static class HostSettings
 {
@@ -145,7 +145,8 @@ internal static class HostSettings
         }
     }
 
-    // Splits the items found on the hosts into a shared list for the topology and one list per member.
+    // Splits a list setting that was read from the hosts, such as the extra arguments, into one list that all members share and one list
+    // per member.
     private static (IReadOnlyList<T> Shared, Dictionary<string, IReadOnlyList<T>> Own) Split<T>(
         EtcdTopology topology, Dictionary<string, EtcdTopology> views, Func<EtcdTopology, IReadOnlyList<T>> ofTopology,
         Func<EtcdMember, IReadOnlyList<T>> ofMember, Func<T, string> name)
@@ -180,7 +181,7 @@ internal static class HostSettings
             .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
-        // A member whose host was not inspected gets the SANs that were added to all other members.
+        // If a member's host was not inspected, assume that the member also has the new SANs that were found on all inspected hosts.
         string[] added = found.Count < 2 ? []
             : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
         return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>
@@ -189,8 +190,8 @@ internal static class HostSettings
             : [.. sans.Except(shared)]));
     }
 
-    // Returns the extra SANs of one certificate, in the order of kubeadmcfg.yaml. After a member has moved, its certificate still has the
-    // old address, so an IP address counts only if the configuration or the topology also lists it.
+    // Returns the extra SANs of one certificate, in the order of kubeadmcfg.yaml. An IP address is included only if kubeadmcfg.yaml or the
+    // topology also lists it, because the certificate of a moved member still contains the old address.
     private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
     {
         string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);

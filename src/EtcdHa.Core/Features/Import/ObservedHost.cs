@@ -21,8 +21,8 @@ internal sealed record ObservedHost(
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
-    // Detects an etcd that cannot be imported. An etcd that the kubelet did not start has its own systemd unit. An API server reaches a
-    // stacked etcd through a loopback address, and an external etcd through that host's address.
+    // Detects two kinds of etcd that cannot be imported. The first runs as its own systemd unit instead of as a static pod. The second is
+    // the stacked etcd of a control plane, which is recognized because the API server connects to it through a loopback address.
     private const string Script = """
         for process in /proc/[0-9]*; do
             { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue

@@ -6,14 +6,14 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>
-/// Updates a stale staging folder from the hosts. Member keys that no longer match their certificates are deleted. A CA key is renamed
-/// instead of deleted, because the folder may hold its only copy.
+/// Updates an outdated staging folder with the files from the hosts. A member's private key is deleted if it no longer matches its
+/// certificate. An outdated CA key is only renamed, because the folder may hold the only copy.
 /// </summary>
 internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topology, ImportedCertificates found, Action<string> warn)
 {
     private readonly StagingFiles _files = folder.Files;
 
-    /// <summary>Writes the folder. An interrupted call can be repeated.</summary>
+    /// <summary>Updates the staging folder. If the call is interrupted, it is safe to call the method again.</summary>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>.</exception>
     public void Write(DateTimeOffset now)
     {
@@ -38,8 +38,8 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
             }
             else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.CaKeyPath)))
             {
-                // Delete the member's staged certificates and keys: they may be outdated, and the host's copies could not be read. The next
-                // command issues new ones.
+                // Delete the member's certificates and keys from the staging folder. They may be outdated, and the current ones could not
+                // be read from the host. The next command issues new certificates.
                 DeleteLeaves(member, folder.KeyPath);
                 DeleteLeaves(member, folder.CertificatePath);
             }

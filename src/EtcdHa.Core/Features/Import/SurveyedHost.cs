@@ -8,10 +8,12 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>
-/// A host that was found through a stale topology. It may hold a member of this cluster, a member of another cluster, or nothing.
+/// The state of a host that an outdated topology lists. By now, the host may run a member of this cluster, a member of another cluster, or
+/// no member.
 /// </summary>
 /// <param name="Via">The member whose address and SSH settings reached the host.</param>
-/// <param name="Files">The manifest and the settings, even if the member is stopped. The manifest is empty if the host has none.</param>
+/// <param name="Files">The host's etcd manifest and settings, which are read even if the member is stopped. The manifest is empty if the
+/// host has none.</param>
 /// <param name="Certificates">The certificates on the host, by kubeadm's base names.</param>
 internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnlyDictionary<string, string> Certificates)
 {

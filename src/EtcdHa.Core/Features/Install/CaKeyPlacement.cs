@@ -7,15 +7,14 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Chooses the host for the CA key if the topology names none. Only a first installation makes this choice, and it picks the first member,
-/// as the kubeadm guide does. An existing cluster may have been built without the key on purpose, so its hosts never get the key by
-/// default.
+/// Chooses the host that gets the CA key if the topology names none. A new cluster's key goes to the first member, as in the kubeadm HA
+/// etcd guide. For an existing cluster no host is chosen, because the operator may have kept the key off the hosts on purpose.
 /// </summary>
 internal static class CaKeyPlacement
 {
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Returns whether the topology has neither a CA key host nor a cluster ID.</summary>
+    /// <summary>Checks whether a host for the CA key may still be chosen: the topology has neither a caKeyHost nor a cluster ID.</summary>
     public static bool MayChoose(EtcdTopology topology) => topology is { CaKeyHost: null, ClusterId: null };
 
     /// <summary>
@@ -24,13 +23,16 @@ internal static class CaKeyPlacement
     /// <param name="allFacts">The hosts that were inspected.</param>
     public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> allFacts)
     {
-        // If the CA does not exist yet, the cluster is new. Otherwise, the cluster is new only if every host was inspected and is new.
+        // The cluster is new if the staging folder has no CA yet. It is also new if all hosts were inspected and none shows signs of an
+        // earlier installation.
         bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates
             || (allFacts.Count == topology.Members.Count && allFacts.All(IsNew));
         return MayChoose(topology) && isFirstBuild ? topology with { CaKeyHost = DefaultHost(topology, stagingPath) } : topology;
     }
 
-    /// <summary>Inspects all hosts, chooses as <see cref="Choose"/> does, and records the choice.</summary>
+    /// <summary>
+    /// Inspects all hosts, chooses the host for the CA key with <see cref="Choose"/>, and records that host in the topology.
+    /// </summary>
     public static async Task<EtcdTopology> ChooseAndRecordAsync(
         EtcdTopology topology, string stagingPath, ClusterHosts hosts, Action<string> warn, CancellationToken cancellationToken)
     {
@@ -63,7 +65,8 @@ internal static class CaKeyPlacement
     }
 
     /// <summary>
-    /// Writes the caKeyHost that an installation chose into the operator's topology file, unless the file already has that field.
+    /// Records in the operator's topology file which host got the CA key during an installation. Does nothing if the file already has a
+    /// caKeyHost field.
     /// </summary>
     /// <param name="topology">The topology that the installation used and wrote into the staging folder.</param>
     public static void Record(EtcdTopology topology, string stagingPath, Action<string> warn)
@@ -82,8 +85,8 @@ internal static class CaKeyPlacement
         }
         catch (EtcdTopologyException)
         {
-            // The operator's topology file was moved or damaged after it was imported. Skip it: the staging folder still records the CA key
-            // host.
+            // The operator's topology file was moved or damaged after it was read, so do not update the file. The staging folder still
+            // records which host has the CA key.
             return false;
         }
     }
@@ -91,8 +94,8 @@ internal static class CaKeyPlacement
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
         => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
-    // Returns whether the host shows no sign of an earlier installation. An existing CA certificate is such a sign only on the first
-    // member's host, because Copy-EtcdMemberFiles -Member may copy the files to the other hosts first.
+    // Checks whether a host shows no sign of an earlier etcd installation. A CA certificate counts as such a sign only on the first
+    // member's host. The other hosts may have received it in advance from Copy-EtcdMemberFiles -Member.
     private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsEmpty: true, Stopped: null }
         && (facts.Member.Name != facts.Target.Topology.Members[0].Name
             || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);

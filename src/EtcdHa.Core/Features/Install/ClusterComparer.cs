@@ -37,11 +37,12 @@ internal sealed class ClusterComparer(ClusterContext context)
             }
         }, cancellationToken);
 
-        // A tag does not identify the image content, so expect the digest that most hosts have.
+        // The same image tag can have different digests on different hosts. Treat the digest that most hosts have as the expected one.
         string? most = digests.Values.Order(StringComparer.Ordinal).GroupBy(d => d).MaxBy(g => g.Count())?.Key;
         (IReadOnlyList<EtcdEndpointHealth> answers, IReadOnlyList<EtcdClusterMember>? list) = await clusterQuery;
 
-        // Skip the health of stopped members: the host comparison already reports them as stopped.
+        // Ignore the health results of members that Stop-EtcdMember stopped. The comparison of their hosts below already reports them as
+        // stopped.
         string[] stopped = [.. allFacts.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
         EtcdEndpointHealth[] evaluated = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];
         MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], evaluated, list)];
@@ -73,7 +74,8 @@ internal sealed class ClusterComparer(ClusterContext context)
         return rows;
     }
 
-    // Returns the command that finishes a pending upgrade of this member. A member that has not been upgraded yet is not drift.
+    // If an unfinished upgrade has not reached this member yet, returns the command that finishes the upgrade; otherwise null. The old
+    // image of such a member is not reported as drift.
     private async Task<string?> UnfinishedUpgradeAsync(MemberFacts facts, CancellationToken cancellationToken)
     {
         if (facts.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(facts.Target.Topology))

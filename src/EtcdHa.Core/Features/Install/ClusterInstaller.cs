@@ -109,8 +109,8 @@ internal sealed class ClusterInstaller
     }
 
     /// <summary>
-    /// Checks the files on the hosts that have not failed, waits until their members are healthy, and records the ID of a new cluster.
-    /// Reports invalid files and unhealthy members as errors.
+    /// Verifies an installation, skipping hosts that have already failed. Checks the installed files, waits until the members are healthy,
+    /// and records the ID of a new cluster. Reports invalid files and unhealthy members as errors.
     /// </summary>
     /// <returns>The updated topology.</returns>
     /// <exception cref="HostsFailedException">All hosts have already failed.</exception>
@@ -184,14 +184,16 @@ internal sealed class ClusterInstaller
             cancellationToken);
     }
 
-    // A member that was started on existing data can report healthy even if its data differs from its peers.
+    // Compares the members' data, because a member that was started on existing data can be healthy even if its data differs from its
+    // peers'.
     private async Task CompareDataAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         ClusterView view = await _context.With(topology).ObserveAsync([], cancellationToken);
         await DataComparison.CheckStartedAsync(_context.Etcd, view, topology.Members, _context.Events.Warning, cancellationToken);
     }
 
-    // Wait for the etcd process first. Health checks before then cannot succeed, and they slow down the start of etcd.
+    // Checks the installed files, and waits on the host until an etcd process exists. Health checks that start any earlier cannot succeed,
+    // and they slow down the start of etcd.
     private async Task<IReadOnlyList<CheckedFile>> ObserveFinalStateAsync(
         HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
@@ -202,7 +204,8 @@ internal sealed class ClusterInstaller
     private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberTarget target)
         => MemberFilesChecker.Query(target, target.Expected(), _context.Clock.GetUtcNow());
 
-    // Also returns why the cluster is unhealthy, or an empty string if it is healthy.
+    // Waits until the installed members are healthy. Returns the health results, and the reason if a member is still unhealthy (otherwise
+    // an empty string).
     private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(CancellationToken cancellationToken)
     {
         (EtcdTopology topology, bool mayChange) = (_run.Topology, !_options.IsDryRun);

@@ -24,7 +24,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
     public async Task<PlanningResult> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
-        // Generate the token now and store it in the plan, so that the plan can show and enforce the exact content of each text file.
+        // Generate the initial-cluster-token now and store it in the plan. Generated files contain the token, and the plan must show and
+        // enforce their exact content.
         request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
         DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = InspectStaging(request, now);
@@ -61,13 +62,14 @@ internal sealed class ClusterPlanner(ClusterContext context)
             EtcdMember member = facts.Member;
             if (view is not null)
             {
-                // When judging the restart of a healthy member, count the unhealthy members that the plan changes as healthy. They are
-                // changed first and must recover before the plan continues.
+                // The plan changes unhealthy members first, and waits for them to recover. So assume that those members are healthy when
+                // deciding whether a healthy member can be restarted safely.
                 ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
 
-            // If the member would not rejoin under its own identity after the restart, report its host as failed. No plan is created.
+            // If the member could not rejoin the cluster as the same member after a restart, report its host as failed. A failed host
+            // prevents the plan from being created.
             string manifest = EtcdManifest.Write(request.Topology, member);
             if (RestartRule.Refusal(facts.Target.HostName, member, manifest, facts.Etcd, view) is { } refusal)
             {
@@ -102,8 +104,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <summary>Returns the planning inputs of a saved plan, so that the plan can be computed again.</summary>
     public static PlanRequest RequestOf(EtcdPlan plan)
     {
-        // When the installation of a new cluster is resumed, keep the saved plan's ClusterId value. Ignore an ID that was recorded in the
-        // staging folder after some members had started.
+        // Use the cluster ID from the saved plan, not from the staging folder. An interrupted installation of a new cluster may have
+        // recorded an ID in the folder after the plan was saved.
         EtcdTopology topology = StagedTopology.Resolve(plan.Topology, plan.StagingPath);
         if (topology.InitialClusterToken == plan.Topology.InitialClusterToken)
         {
@@ -180,7 +182,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
         Before = step.Before is null ? null : new EtcdPlanState { Sha256 = Sha256(step.Before) },
         After = new EtcdPlanState { Sha256 = step.After is null ? null : Sha256(step.After) },
 
-        // Show a new topology in full, because all other new files are derived from it.
+        // Show a diff for every changed file. Of the new files, show only the topology's content, because the other new files are derived
+        // from the topology.
         Diff = step is { After: { } after } and ({ Before: not null } or { Member: null })
             ? TextDiff.Unified(step.Before ?? "", after)
             : "",

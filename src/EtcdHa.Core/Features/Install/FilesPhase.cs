@@ -38,8 +38,8 @@ internal sealed class FilesPhase : HostPhase
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfFiles();
 
-    // Keys that were removed from the staging folder must exist on the host and match their certificates. The CA key is exempt: etcd does
-    // not read it, and it may be stored elsewhere.
+    // Checks that each private key that was removed from the staging folder still exists on the host and matches its certificate. The CA
+    // key is not checked, because etcd does not read it and it may be stored elsewhere.
     private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
         IReadOnlyList<string> names = KubeadmCertificates.FilesOf(facts.Target.Expected().IncludesCaKey);

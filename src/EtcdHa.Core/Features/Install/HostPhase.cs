@@ -17,27 +17,27 @@ internal abstract class HostPhase
     public abstract string ProgressText { get; }
 
     /// <summary>
-    /// Whether this phase starts etcd. If so, all hosts must finish the earlier phases first, because a new cluster needs a majority of its
-    /// members to start together.
+    /// Whether this phase of the installation starts etcd. If so, all hosts must finish the earlier phases first, because a new cluster
+    /// needs a majority of its members to start together.
     /// </summary>
     public virtual bool StartsEtcd => false;
 
     public abstract IEnumerable<HostQuery> Queries(MemberTarget target);
 
-    /// <summary>Returns the changes that this phase would make on an inspected host. Has no side effects.</summary>
+    /// <summary>Returns the changes that this phase of the installation would make on an inspected host. Has no side effects.</summary>
     /// <param name="staged">The member's files in the staging folder. Some may not have been generated yet.</param>
     /// <returns>One change per step, including steps that change nothing.</returns>
     /// <exception cref="EtcdHaException">The host does not meet the requirements, or has files that must not be replaced.</exception>
     public abstract IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings);
 
-    /// <summary>Inspects the host again and applies the changes.</summary>
+    /// <summary>Inspects the host again, and makes the changes that this phase of the installation requires.</summary>
     public abstract Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
-    /// <summary>Returns the differences between a host and the desired state of this phase.</summary>
+    /// <summary>Returns how a host differs from the state that this phase of the installation would produce.</summary>
     public abstract IEnumerable<EtcdDifference> Compare(MemberDifferences host);
 }
 
-/// <summary>The host facts and warnings that phases report in addition to their changes.</summary>
+/// <summary>Collects the host facts and warnings that are found while the installation on one host is planned.</summary>
 internal sealed class PhaseFindings(EtcdPlanHost host)
 {
     public EtcdPlanHost Host { get; set; } = host;

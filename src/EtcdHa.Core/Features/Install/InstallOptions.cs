@@ -7,8 +7,8 @@ internal sealed record InstallOptions
     public bool ChecksHosts { get; init; }
 
     /// <summary>
-    /// Whether -WhatIf was specified. If so, an installation with nothing to change does not clean up after an interrupted run or clear a
-    /// crash back-off.
+    /// Whether -WhatIf was specified. An installation with an empty plan normally still cleans up after an interrupted command and clears a
+    /// CrashLoopBackOff delay. With -WhatIf, it does neither.
     /// </summary>
     public bool IsDryRun { get; init; }
 
@@ -18,13 +18,14 @@ internal sealed record InstallOptions
     public TimeSpan? CatchUpTimeout { get; init; }
 
     /// <summary>
-    /// Whether the installation takes the first scheduled backup of a cluster that it starts. False if the caller takes that backup.
+    /// Whether the installation runs the scheduled backup once, right after it has started a cluster. False if the caller takes that first
+    /// backup itself.
     /// </summary>
     public bool TakesFirstBackup { get; init; } = true;
 
     /// <summary>An additional precondition, which throws to reject the plan.</summary>
     public Func<EtcdPlan, Task> Check { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>Runs after the members were started, and before the wait for their health.</summary>
+    /// <summary>A callback that runs after the members were started and before the installation waits for them to become healthy.</summary>
     public Func<CancellationToken, Task> Started { get; init; } = _ => Task.CompletedTask;
 }

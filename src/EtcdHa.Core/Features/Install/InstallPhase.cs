@@ -16,7 +16,10 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal static class InstallPhase
 {
-    /// <summary>Returns every change that <see cref="InstallProcedure.OnHosts"/> may make on the hosts of these members.</summary>
+    /// <summary>
+    /// Lists, for the plan, every change that an installation may make on the hosts of these members (see
+    /// <see cref="InstallProcedure.OnHosts"/>).
+    /// </summary>
     /// <param name="effect">What the manifest does to etcd, such as <c>start etcd</c>.</param>
     public static EtcdPhaseChange[] Changes(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect) =>
     [
@@ -30,25 +33,28 @@ internal static class InstallPhase
         => from member in members
            let kubelet = KubeletOptions.Of(topology, member)
            select new EtcdPhaseChange(
-               member.Name, $"if they differ, write {kubelet.DropInPath} and {kubelet.ConfigPath}, and restart the kubelet");
+               member.Name,
+               $"write {kubelet.DropInPath} and {kubelet.ConfigPath} and restart the kubelet, unless the files are up to date");
 
     public static EtcdPhaseChange[] FileChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members) =>
     [
         .. Change.On(
-            members, $"if they differ, write {MemberSteps.KubeadmConfigPath} and the certificates in {topology.CertificatesDirectory}"),
+            members, $"write {MemberSteps.KubeadmConfigPath} and the certificates in {topology.CertificatesDirectory}, unless up to date"),
         .. Change.On(members.Where(topology.HoldsCaKey), "copy the CA's private key to this host (caKeyHost)"),
     ];
 
-    /// <param name="effect">As in <see cref="Changes"/>.</param>
+    /// <summary>Describes, for the plan, the change that writes the etcd manifest on the hosts of these members.</summary>
+    /// <param name="effect">What the new manifest does to etcd, such as <c>start etcd</c>.</param>
     public static EtcdPhaseChange[] ManifestChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect)
         => Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}");
 
     /// <summary>
-    /// Returns a phase that runs the Test-EtcdHost checks. The checks write temporary files and listen on etcd's ports, so they cannot be a
-    /// precondition: preconditions run without a lock and under -WhatIf.
+    /// Returns a phase that runs the Test-EtcdHost checks. The checks write temporary files and listen on etcd's ports. They therefore
+    /// cannot be a precondition of the plan, because preconditions also run under -WhatIf and before the hosts are locked.
     /// </summary>
     /// <param name="anyData">Whether to ignore the owner of the data on the hosts, because all of that data will be replaced.</param>
-    /// <param name="known">The host facts, if the installation follows immediately; null if other phases run first.</param>
+    /// <param name="known">The state of the hosts from planning. Pass null if other phases change the hosts before the
+    /// installation.</param>
     public static Phase Preflight(ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null)
         => new("preflight", $"Run the checks of Test-EtcdHost on {string.Join(", ", request.Members)}")
         {
@@ -56,8 +62,8 @@ internal static class InstallPhase
         };
 
     /// <summary>
-    /// Rejects a host that has a different CA. Without this check, the installation would fail only after earlier phases had changed the
-    /// cluster.
+    /// Rejects a host whose etcd CA certificate differs from the one in the staging folder. Without this early check, the installation
+    /// would fail only after the cluster had already been changed.
     /// </summary>
     public static Task RequireSameCaAsync(ClusterContext context, PlanRequest request, CancellationToken cancellationToken)
     {
@@ -72,8 +78,8 @@ internal static class InstallPhase
     }
 
     /// <summary>
-    /// Runs the phases of <see cref="InstallProcedure"/> inside a phase of another procedure, which holds the locks. Reports each host that
-    /// fails.
+    /// Runs a complete installation (<see cref="InstallProcedure"/>) as part of another operation, such as an upgrade. The caller must have
+    /// locked the hosts. Reports each host that fails.
     /// </summary>
     /// <returns>The steps of the installation and their outcomes; null if planning failed for a host.</returns>
     public static async Task<EtcdRun?> RunAsync(
@@ -101,7 +107,7 @@ internal static class InstallPhase
         }
         catch (HostsFailedException)
         {
-            // Each failed host has already been reported.
+            // Ignore the exception, because the error of each failed host has already been reported.
         }
 
         return install.Result;
@@ -124,13 +130,14 @@ internal static class InstallPhase
             cancellationToken);
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
 
-        // An interrupted installation may have configured a kubelet without starting it. That is not a problem, because the installation
-        // that follows starts the kubelet.
+        // On hosts without etcd, drop the finding that the kubelet is not running. An interrupted installation may have configured the
+        // kubelet without starting it, and this installation will start it.
         string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsEmpty).Select(facts => facts.Member.Name)];
         rows = [.. rows.Where(
             r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
 
-        // Skip warnings that the installation fixes: the plan already showed them as steps.
+        // Show the preflight warnings, except for problems that the installation will fix. The plan has already listed those fixes as
+        // steps.
         foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall))
         {
             context.Events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");

@@ -22,7 +22,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         : this(context, ClusterPlanner.RequestOf(saved))
         => _approved = saved;
 
-    /// <summary>The phases that run on every member's host.</summary>
+    /// <summary>The parts of the installation that run on every member's host, in order.</summary>
     public static IReadOnlyList<HostPhase> OnHosts { get; } =
     [
         new KubeletPhase(),     // Configure the kubelet to be a service manager for etcd.
@@ -31,7 +31,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         new StaticPodPhase(),   // Create the static pod manifests.
     ];
 
-    /// <summary>Collects the facts that all phases need from a host in one round trip.</summary>
+    /// <summary>Collects, in one SSH round trip, all the facts that the installation needs from a host.</summary>
     public static Task<MemberFacts> ObserveAsync(HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
         string[] texts = [MemberSteps.KubeadmConfigPath, MemberSteps.ManifestPath, target.Kubelet.DropInPath, target.Kubelet.ConfigPath];
@@ -87,7 +87,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             },
             new("verify-cluster", "Verify the members' files, and wait until etcd is healthy")
             {
-                // -WhatIf skips the preconditions, so it can show a plan that loses quorum. The plan's summary warns about the loss.
+                // Skip the preconditions with -WhatIf, so that -WhatIf can show a plan that would lose the quorum. The plan's summary warns
+                // about the quorum loss.
                 Preconditions = Options.IsDryRun ? [] : [_ => RequireQuorum(plan, Context.Settings), _ => Options.Check(plan)],
                 Verify = async token => Topology = await install.VerifyAsync(token),
                 IsAlwaysVerified = true,
@@ -104,8 +105,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         };
     }
 
-    // Called twice: before the user confirms the plan, and again after it. The second call reuses the confirmed plan's topology, so that a
-    // new cluster keeps the initial-cluster-token that was generated for that plan.
+    // This method is called twice: before and after the user confirms the plan. The second call reuses the confirmed plan's topology, so
+    // that a new cluster keeps the initial-cluster-token that was generated for that plan.
     protected override async Task<ClusterInstaller> ObserveAsync(CancellationToken cancellationToken)
     {
         _keys ??= StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
@@ -133,8 +134,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         return ValueTask.CompletedTask;
     }
 
-    // Summarizes the steps for the confirmation. File names are left out: the detailed plan lists them, and PlanDrift detects if they
-    // change after the confirmation.
+    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them.
+    // PlanDrift detects a file that changes after the confirmation.
     private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch

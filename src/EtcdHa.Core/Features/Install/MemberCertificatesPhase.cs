@@ -13,7 +13,10 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal static class MemberCertificatesPhase
 {
-    /// <summary>Returns the members that cannot be installed with the certificates in the staging folder. Changes nothing.</summary>
+    /// <summary>
+    /// Returns the members that need new certificates, because their certificates in the staging folder are invalid or their keys are lost.
+    /// Changes nothing.
+    /// </summary>
     /// <param name="context">The context, whose topology has the members in their desired state.</param>
     public static async Task<IReadOnlyList<EtcdMember>> FindAsync(
         ClusterContext context, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
@@ -25,7 +28,7 @@ internal static class MemberCertificatesPhase
 
     /// <param name="members">The result of <see cref="FindAsync"/>.</param>
     public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new("issue-certificates", "Reissue staged certificates that are invalid or have lost their keys")
+        => new("issue-certificates", "Reissue certificates in the staging folder that are invalid or have lost their keys")
         {
             Preconditions = [.. members.Select(member => (PhaseStep)(token => Task.Run(Of(context, member).RequireSigner, token)))],
             Pending = [.. members.SelectMany(member => Change.OnWorkstation($"issue certificates for {member} at {member.Address}"))],
@@ -33,7 +36,7 @@ internal static class MemberCertificatesPhase
             {
                 await Task.WhenAll(members.Select(member => Of(context, member).EnsureAsync(CertificateReplacement.Invalid, token)));
 
-                // The client certificate that was loaded to observe the cluster may have just been replaced.
+                // Reload the client certificate that EtcdHa uses to query etcd, because it may have just been reissued.
                 context.Etcd.ReloadCredentials();
             },
         };

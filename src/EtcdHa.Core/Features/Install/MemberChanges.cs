@@ -2,7 +2,7 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>The changes on one member's host by phase, and the host facts that the plan needs.</summary>
+/// <summary>The planned changes to one member's host, and the facts about that host that the plan needs.</summary>
 /// <param name="MayRun">Whether etcd is running on the host, or could start at any time because its manifest exists.</param>
 internal sealed record MemberChanges(
     EtcdPlanHost Host,
@@ -17,7 +17,10 @@ internal sealed record MemberChanges(
     /// </summary>
     public bool RestartsEtcd(StepChange change) => MayRun && change.Step.Effect == StepEffect.RestartsEtcd && change.ChangesContent;
 
-    /// <summary>Returns whether a change must be made on only one host at a time.</summary>
+    /// <summary>
+    /// Returns whether a change restarts etcd, or restarts the kubelet of a running etcd. Such a change must be made on only one host at a
+    /// time.
+    /// </summary>
     public bool IsDisruptive(StepChange change)
         => RestartsEtcd(change)
             || (Host.IsEtcdRunning && change is { Step.Effect: StepEffect.RestartsKubelet, Change: not EtcdChange.Unchanged });

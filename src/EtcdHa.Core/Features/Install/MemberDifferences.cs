@@ -96,7 +96,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         return ofText.Concat(OfChange(change).Where(r => r.Kind != EtcdDifferenceKind.File));
     }
 
-    // Compares a path with its desired state. Returns one typed row for each difference that a plan would list as a reason.
+    // Compares a file or directory on the host with its desired state, and returns one row for each difference. These are the same
+    // differences that a plan gives as reasons for a step.
     private IEnumerable<EtcdDifference> OfChange(StepChange change)
     {
         PathState found = facts.State.Paths[change.Step.Target];
@@ -149,7 +150,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
 
     private static bool IsDrift(ManifestDifference difference) => difference.Name != "--" + InitialClusterState.Flag;
 
-    // If the manifest is correct but the process has different flags, the kubelet has not restarted etcd.
+    // Compares the flags of the running etcd with the manifest. A difference means that the kubelet has not restarted etcd since the
+    // manifest changed.
     private IEnumerable<EtcdDifference> OfProcess() => facts.Etcd.Own is [{ } process, ..]
         ? ManifestDifference.OfFlags(ManifestDifference.CommandOf(_manifest)!, process.Arguments).Where(IsDrift)
             .Select(d => Row(EtcdDifferenceKind.Process, d.Name, d.Expected, d.Actual))

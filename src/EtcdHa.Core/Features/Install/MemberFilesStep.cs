@@ -16,7 +16,8 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
 
     protected override IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member) => InstallPhase.FileChanges(Topology, [member]);
 
-    // A running etcd loads these files at its next TLS handshake, so expired or foreign certificates would disconnect all members.
+    // Validates the member's staged certificates before they are copied. A running etcd loads them at its next TLS handshake, so
+    // certificates that are expired or from another CA would disconnect all members.
     protected override void Check(EtcdMember member)
     {
         if (Context.Settings.IsDryRun)

@@ -6,18 +6,26 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Runs a plan's steps on the members' hosts under the quorum guard, using the same code as the single-step cmdlets.</summary>
-/// <param name="planned">The plan, and the host facts that it was computed from while the hosts were locked.</param>
+/// <summary>
+/// Runs a plan's steps on the members' hosts, under the quorum guard. It shares its code with the cmdlets that run one installation step,
+/// such as Install-EtcdStaticPod.
+/// </summary>
+/// <param name="planned">The plan, and the state of the hosts that it is based on. That state was read while the hosts were locked.</param>
 internal sealed class MemberRunner(
     ClusterContext context, PlanRequest request, PlanningResult planned, RunRecorder recorder, HostFailures failures)
 {
     private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
 
-    /// <summary>The members whose changes disrupt a running etcd.</summary>
+    /// <summary>
+    /// The members whose planned steps restart a running etcd or the kubelet on its host. These members are changed one at a time.
+    /// </summary>
     public IReadOnlyList<EtcdMember> RollingMembers { get; } =
         [.. request.Members.Where(m => planned.Plan!.Steps.Any(s => s.IsDisruptive && s.Member?.Name == m.Name))];
 
-    /// <summary>Runs all phases that do not start etcd on the hosts that are not in <see cref="RollingMembers"/>.</summary>
+    /// <summary>
+    /// Prepares the hosts in parallel: runs every installation step that does not start etcd. The hosts of <see cref="RollingMembers"/> are
+    /// skipped, because they are changed one at a time later.
+    /// </summary>
     public Task PrepareAsync(CancellationToken cancellationToken) => RunInParallelAsync(startsEtcd: false, cancellationToken);
 
     /// <exception cref="HostsFailedException">The cluster is new, and too few of its hosts are ready to form a quorum.</exception>
@@ -36,8 +44,9 @@ internal sealed class MemberRunner(
         return RunInParallelAsync(startsEtcd: true, cancellationToken);
     }
 
+    /// <summary>Applies the plan to the members whose running etcd or kubelet must restart, one member at a time.</summary>
     /// <exception cref="HostsFailedException">A host has already failed. Its member may be down, so no other member is
-    /// disrupted.</exception>
+    /// restarted.</exception>
     public Task RollAsync(CancellationToken cancellationToken)
     {
         if (failures.Count > 0)
@@ -59,20 +68,21 @@ internal sealed class MemberRunner(
         {
             try
             {
-                // Pass no cached facts to a phase that starts etcd, so that it inspects the host again.
+                // Reuse the host state from planning, except for the steps that start etcd. Those steps get null, so that they inspect the
+                // host again.
                 MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
                 await PhasesAsync(member, InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd), isAlone: false, known, token);
             }
             catch (DisruptionDeferredException)
             {
                 throw new EtcdClusterException(
-                    EtcdError.PlanChanged, member, "a change that could disrupt its etcd, which has just started");
+                    EtcdError.PlanChanged, member, "a change that could restart the member's etcd, which has just started");
             }
         },
         cancellationToken);
 
-    // Applies the installation phases to one host in order. On a host without etcd they overlap to save time: the next phase starts while
-    // the previous phase is only waiting, for example for the kubelet.
+    // Applies the installation phases (such as kubelet, files and static pod) to one host, in order. If the host has no etcd yet, the
+    // phases overlap to save time: a phase starts as soon as the previous phase is only waiting, for example for the kubelet to start.
     private async Task PhasesAsync(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
@@ -81,7 +91,7 @@ internal sealed class MemberRunner(
         {
             TaskCompletionSource waits = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-            // Discard warnings, because they were already shown with the plan.
+            // Discard the warnings of these steps, because the operator already saw the same warnings when the plan was shown.
             StepTools tools = new(new OperationLog(failures.Events.Verbose, _ => { }))
             {
                 KubeletTimeout = context.Settings.KubeletTimeout,
@@ -112,8 +122,8 @@ internal sealed class MemberRunner(
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
-        // Mark the phase's unreported steps as done. A step goes unreported if the host applied it but the response was lost, because the
-        // retry then finds nothing to change.
+        // Mark the remaining steps of this phase as done. A step remains open if the host applied it but the response was lost: the retry
+        // then finds nothing to change, and so does not report the step.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
         {
             recorder.Done(step, step.After.Sha256);

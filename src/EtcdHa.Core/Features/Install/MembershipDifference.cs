@@ -6,8 +6,9 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>A difference between the members of a running cluster and the members of a topology.</summary>
 internal sealed record MembershipDifference(EtcdMember Member, string Target, string Expected, string Actual)
 {
-    /// <summary>Returns the membership differences.</summary>
-    /// <param name="anyone">The member to report a difference under if the difference concerns no member of the topology.</param>
+    /// <summary>Returns the differences between the members of the topology and the members of the running cluster.</summary>
+    /// <param name="anyone">The fallback member. A difference that concerns no member of the topology is reported under this
+    /// member.</param>
     /// <param name="members">The cluster's member list; null if it could not be read.</param>
     public static IEnumerable<MembershipDifference> Find(
         EtcdTopology topology, EtcdMember anyone, IReadOnlyList<EtcdEndpointHealth> health, IReadOnlyList<EtcdClusterMember>? members)

@@ -8,7 +8,9 @@ namespace EtcdHa.Core.Features.Install;
 internal sealed class PlanBuilder(
     EtcdTopology topology, IReadOnlyList<MemberChanges> hosts, IReadOnlyDictionary<string, EtcdQuorumDecision> decisions)
 {
-    /// <summary>Returns the given steps followed by the hosts' steps, numbered in execution order.</summary>
+    /// <summary>
+    /// Returns all steps of the plan, numbered in execution order: first <paramref name="before"/>, then the steps on the hosts.
+    /// </summary>
     public IReadOnlyList<EtcdPlanStep> Steps(IEnumerable<EtcdPlanStep> before)
     {
         EtcdPlanStep[][] found =
@@ -17,8 +19,8 @@ internal sealed class PlanBuilder(
                 .Select(c => Step(host, c.Phase, c.Change)).ToArray()),
         ];
 
-        // Hosts without disruptive steps run together, phase by phase, because a new cluster needs a majority to start. Hosts with
-        // disruptive steps follow, one at a time.
+        // Hosts whose steps do not disrupt a running member (for example by restarting it) are changed together, because a new cluster
+        // needs a majority to start. The remaining hosts follow one at a time.
         EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Phase)];
         IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];

@@ -33,8 +33,8 @@ internal static class PlanDocument
             EtcdTopology topology = TopologyRules.Validate(TopologyFile.Read(TopologyOf(json, fileName), fileName)).Topology;
             EtcdPlan plan = JsonSerializer.Deserialize<EtcdPlan>(json, Options(topology))!;
             bool isNumbered = plan.Steps.Select(s => s.Number).SequenceEqual(Enumerable.Range(1, plan.Steps.Count));
-            return !isNumbered ? throw Invalid(fileName, "its steps are not numbered consecutively from 1.")
-                : !Path.IsPathFullyQualified(plan.StagingPath) ? throw Invalid(fileName, "its stagingPath is not absolute.")
+            return !isNumbered ? throw Invalid(fileName, "the plan's steps are not numbered consecutively from 1.")
+                : !Path.IsPathFullyQualified(plan.StagingPath) ? throw Invalid(fileName, "the plan's stagingPath is not absolute.")
                 : plan;
         }
         catch (JsonException e)
@@ -43,7 +43,8 @@ internal static class PlanDocument
         }
     }
 
-    // Runs before deserialization: another version may have different fields, and resolving member names requires the topology.
+    // Checks the plan file's version and returns its topology. This must happen before the plan is deserialized: a file of another version
+    // may have different fields, and the topology is needed to resolve member names.
     private static string TopologyOf(string json, string fileName)
     {
         using JsonDocument document = JsonDocument.Parse(json);
@@ -71,7 +72,8 @@ internal static class PlanDocument
     private static EtcdPlanException Invalid(string fileName, string why, Exception? cause = null)
         => new(cause, EtcdError.PlanFileInvalid, fileName, why);
 
-    // The topology is needed only for reading.
+    // Returns the JSON options for a plan file. The topology resolves member names when a plan is read, and may be null when a plan is
+    // written.
     private static JsonSerializerOptions Options(EtcdTopology? topology) => new()
     {
         WriteIndented = true,
@@ -87,11 +89,11 @@ internal static class PlanDocument
             new AsText<EtcdMember>(
                 m => m.Name,
                 name => topology!.Members.FirstOrDefault(m => m.Name == name)
-                    ?? throw new JsonException($"its topology has no member '{name}'.")),
+                    ?? throw new JsonException($"the plan's topology has no member '{name}'.")),
         },
     };
 
-    // Omits computed properties, and makes every non-nullable property required.
+    // Adjusts how a type is stored in a plan file: computed properties are omitted, and every non-nullable property is required.
     private static void Fields(JsonTypeInfo type)
     {
         var nullability = new NullabilityInfoContext();

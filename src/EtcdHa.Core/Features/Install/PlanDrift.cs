@@ -41,7 +41,8 @@ internal static class PlanDrift
             EtcdPlanHost shown = plan.Hosts.First(h => h.Member.Name == host.Member.Name);
             if ((shown.HostName, shown.KubeletVersion) != (host.HostName, host.KubeletVersion))
             {
-                yield return $"{shown} with kubelet {shown.KubeletVersion} is now {host} with kubelet {host.KubeletVersion}";
+                yield return $"the plan lists {shown} with kubelet {shown.KubeletVersion}, "
+                    + $"but the host is now {host} with kubelet {host.KubeletVersion}";
             }
         }
 
@@ -53,14 +54,15 @@ internal static class PlanDrift
         }
     }
 
-    // A step that has already been completed is not drift, so an interrupted plan can be run again.
+    // Lists the differences between the steps of the saved plan and the current plan. A step that has already been completed is not a
+    // difference, so that an interrupted plan can be run again.
     private static IEnumerable<string> OfSteps(EtcdPlan plan, EtcdPlan now)
     {
         foreach (EtcdPlanStep step in now.Steps)
         {
             if (FindMatchingStep(step, plan.Steps) is not { } planned)
             {
-                yield return Text(step, $"needed no change, but is now {Describe(step.Before)}: {step.Reason}");
+                yield return Text(step, $"needed no change when the plan was created, but is now {Describe(step.Before)}: {step.Reason}");
             }
             else if (step.Before != planned.Before && step.RestartsUnit is null)
             {
@@ -94,15 +96,15 @@ internal static class PlanDrift
     private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
-    // Returns whether a step's kind of change or reason differs from the saved plan. Unit restarts and generated certificates are exempt,
-    // because their reasons change legitimately when an interrupted plan is resumed.
+    // Returns whether a step has a different kind of change or a different reason than in the saved plan. Steps that restart a systemd unit
+    // or generate a certificate are ignored, because their reasons normally change when an interrupted plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
         => step.RestartsUnit is null && !IsGeneratedInRun(planned)
             && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
-    // Compares the descriptions of a restart's effect on quorum without their digits. The member counts may change, as long as the effect
-    // stays the same.
+    // Returns whether an etcd restart now affects the quorum differently than in the saved plan. Digits in the two descriptions are
+    // ignored, because a different member count alone does not change the effect.
     private static bool HasDifferentEffect(EtcdPlanStep step, EtcdPlanStep planned)
     {
         static string Words(EtcdPlanStep step) => string.Concat(step.QuorumEffect.Where(c => !char.IsAsciiDigit(c)));

@@ -7,8 +7,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// The staging folder's part of a plan: the files that exist and the steps that create the missing files. Inspection writes nothing. The
-/// steps use the same code as the single-step cmdlets.
+/// The part of a plan that concerns the staging folder: the files that already exist, and the steps that create the missing files.
+/// Computing it writes nothing. The steps share their code with cmdlets such as New-EtcdCertificateSet.
 /// </summary>
 internal sealed record StagedPlan(
     IReadOnlyList<WorkstationStep> Steps, IReadOnlyDictionary<string, StagedMemberPlan> Members, IReadOnlyList<string> Warnings)
@@ -23,8 +23,8 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // Plan no write of the staged topology if the only difference is that one side has no cluster ID yet. A new cluster's ID is
-            // recorded separately, not by a plan step.
+            // Do not rewrite the staging folder's topology if it equals the given topology, except that one of the two has no cluster ID
+            // yet. A new cluster's ID is recorded separately, not by a plan step.
             StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
                 && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
@@ -51,11 +51,13 @@ internal sealed record StagedPlan(
                 .ToDictionary(f => f.RelativePath, f => f.Content);
             if (ca is not null && all.Any(f => f == KubeadmCertificates.CaCertificateFile && IsMissing(f)))
             {
-                // The member's copy of the CA certificate does not exist yet, but its content is already known.
+                // The member's folder has no copy of the CA certificate yet. Plan with the content of the staging folder's CA certificate,
+                // because the copy will be identical.
                 staged[KubeadmCertificates.CaCertificateFile] = folder.Files.Read(folder.CaCertificatePath);
             }
 
-            // Without the cast, null would convert to an empty ReadOnlyMemory, which means an empty file.
+            // The cast below keeps null for a file whose content is not known yet. Without the cast, null would convert to an empty
+            // ReadOnlyMemory, and the plan would show an empty file.
             return
             [
                 .. all.Select(f => new PlannedFile(
@@ -124,13 +126,12 @@ internal sealed record WorkstationStep(string Action, EtcdMember? Member, string
     public string? After { get; init; }
 
     /// <summary>
-    /// Runs the step with the given current time. Like the single-step cmdlet, it checks the folder again and creates only missing files.
+    /// Runs the step. The first argument is the current time. The step checks the staging folder again and creates only the files that are
+    /// still missing.
     /// </summary>
     public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 
-    /// <summary>
-    /// Whether the step can run in parallel with other independent steps, once all steps that are not independent have finished.
-    /// </summary>
+    /// <summary>Whether the step may run in parallel with other steps that have this flag. The steps without this flag run first.</summary>
     public bool IsIndependent { get; init; }
 }
 

@@ -33,7 +33,8 @@ internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMe
             session, target with { Settings = new() { StaleData = StaleData } }, expected, Generator, tools, cancellationToken);
         if (pod.Status == EtcdChange.Unchanged)
         {
-            // An earlier step of the pipeline may have repaired the file that made etcd crash.
+            // Clear the kubelet's crash back-off even though the manifest is unchanged. An earlier cmdlet in the pipeline may have repaired
+            // a file that made etcd crash.
             await CrashBackOff.TryClearAsync(session, Topology, target.Member, tools.Log, cancellationToken);
         }
 

@@ -6,8 +6,9 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Runs one step of the kubeadm guide on the hosts of selected members. The step inspects and changes a host in a single pass, so the plan
-/// lists every possible change. A host is locked only at its first change. Each host's result is reported as a detail of the operation.
+/// Runs one step of the kubeadm HA etcd guide on the hosts of selected members. The hosts are not inspected in advance, so the plan lists
+/// every change that the step might make. A host is locked just before it is first changed. Each host's result is added to the operation's
+/// Details.
 /// </summary>
 /// <param name="id">The id of the step's phase.</param>
 /// <param name="description">What the step does, as one instruction without a period.</param>
@@ -24,7 +25,8 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
 
     public sealed override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
     {
-        // The plan is computed twice, and the safety checks in between may have discovered the cluster ID. If so, use their topology.
+        // This method is called twice, and the safety checks run between the calls. Use the topology from the safety checks if there is
+        // one, because they may have added the cluster ID to it.
         Topology = Context.Guard?.Topology ?? Topology;
         Failure[] leftOut = [.. members.Select(TryCheck).OfType<Failure>()];
         EtcdMember[] ready = [.. members.Except(leftOut.Select(failure => failure.Member!))];
@@ -40,7 +42,7 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
             },
             new("update-members", "Change the running members one at a time, the leader last")
             {
-                Pending = Disruption is null ? [] : Change.On(ready, $"if etcd is running and the host differs, {Disruption}"),
+                Pending = Disruption is null ? [] : Change.On(ready, $"if etcd is running and the host needs changes, {Disruption}"),
                 Apply = token => RollAsync([.. ready.Intersect(_disruptive)], token),
             },
         ])
@@ -130,7 +132,8 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
         return result;
     }
 
-    // A member that was started on existing data can report healthy even if its data differs from its peers.
+    // Compares the data of members that were started on an existing data directory with the rest of the cluster. A health check is not
+    // enough, because a member with different data can still report that it is healthy.
     private async Task CompareDataAsync(CancellationToken cancellationToken)
     {
         if (_startedOnData.ToArray() is { Length: > 0 } started)

@@ -23,13 +23,13 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
                 .Select(kind => Disarm(kind, "Verify that all members have the same data")),
             new Phase("compact", "Discard old revisions. No current data is deleted")
             {
-                Pending = Change.OnCluster($"compact, and keep the newest {keepRevisions} revisions"),
+                Pending = Change.OnCluster($"compact the key history, and keep the newest {keepRevisions} revisions"),
                 Apply = token => Alarms.CompactAsync(keepRevisions!.Value, token),
                 IsPointOfNoReturn = true,
             }.When(freesSpace),
 
-            // While the CORRUPT alarm is raised, skip the defragmentation's up-front checks. The quorum guard would refuse, although an
-            // earlier phase clears that alarm.
+            // While the CORRUPT alarm is raised, drop the preconditions of the defragmentation. They are checked before the alarm is
+            // cleared, so the quorum guard would refuse the whole command because of that alarm.
             state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
             Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
         ]);
@@ -37,7 +37,7 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
         Phase Disarm(EtcdAlarmKind kind, string check)
         {
             EtcdAlarm[] raised = [.. state.Where(alarm => alarm.Alarm == kind)];
-            return new($"disarm-{kind.ToString().ToLowerInvariant()}", $"{check}, disarm the alarm, and verify a write")
+            return new($"disarm-{kind.ToString().ToLowerInvariant()}", $"{check}, disarm the alarm, and verify that etcd accepts writes")
             {
                 Pending = raised.Length == 0 ? [] : Change.OnCluster($"disarm {kind}"),
                 Apply = token => Alarms.ClearAsync(raised, token),

@@ -69,7 +69,8 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    // Tests a write, because the next write may raise the alarm again.
+    // Throws if an alarm that was just disarmed is raised again. This method sends a test write, because an alarm may return only at the
+    // next write.
     private async Task RequireNotRaisedAgainAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdAlarm> left = await ListAsync(context.Etcd, view, cancellationToken);
@@ -86,7 +87,8 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    // Lists the prefixes with the most keys, to show what fills the database when compaction does not help.
+    // Lists the etcd key prefixes that have the most keys. The list shows the operator what fills the database if compaction does not free
+    // enough space.
     private async Task<string> DescribeLargestPrefixesAsync(ClusterView view, CancellationToken cancellationToken)
     {
         try

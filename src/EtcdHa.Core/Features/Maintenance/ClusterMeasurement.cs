@@ -79,7 +79,8 @@ internal static class ClusterMeasurement
             Unit = m.Unit,
         });
 
-        // Returns the average count per 15 minutes. A count over a shorter time is not extrapolated.
+        // Returns a counter metric as an average per 15 minutes. If the counter covers less than 15 minutes, returns the count without
+        // scaling it up.
         double? InQuarter(string name) => page.Count(name) * (page.CountedPeriod > Quarter ? Quarter / page.CountedPeriod.Value : 1);
     }
 

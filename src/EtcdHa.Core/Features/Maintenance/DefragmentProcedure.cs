@@ -14,7 +14,7 @@ internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<
         "Defragment " + string.Join(", ", state.Select(d => $"{d.Member} ({EtcdHealthText.Size(d.SizeBefore)}, {d.FreePercent} % free)")),
         [new Defragmentation(Context, QuorumGuard, policy).PhaseFor([.. state.Select(d => d.Member)])]);
 
-    /// <returns>The databases that the policy selects. The others are reported as unchanged.</returns>
+    /// <summary>Returns the members' databases that are worth defragmenting, and reports the remaining databases as unchanged.</summary>
     protected override async Task<IReadOnlyList<EtcdDefragmentation>> ObserveAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await Context.ObserveAsync(members, cancellationToken);

@@ -126,8 +126,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
-    // Repeats the scheduled backup that was stopped for the defragmentation. The current leader's host takes the backup. The defragmented
-    // member's host starts the backup service too, so that its status no longer shows the aborted backup.
+    // Repeats a scheduled backup that was aborted so that a member could be defragmented. The leader's host takes the new backup. The
+    // backup service is also started on the defragmented member's host, to clear the failed status that the aborted backup left there.
     private async Task RetryBackupAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;
@@ -138,7 +138,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         }
     }
 
-    // etcd copies the data in use to a new file next to the old one, and exits if the disk fills up.
+    // Throws if the host has too little free disk space to defragment. etcd copies the live data to a new database file next to the old
+    // file, and exits if the disk fills up.
     private async Task RequireFreeSpaceAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
     {
         string path = context.Topology.DataDirectory;

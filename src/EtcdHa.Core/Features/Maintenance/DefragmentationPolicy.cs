@@ -12,7 +12,7 @@ internal sealed record DefragmentationPolicy
 
     public long Free { get; init; } = 100L << 20;
 
-    /// <summary>The pause between two members, which lets blocked clients catch up.</summary>
+    /// <summary>The pause after one member is defragmented and before the next, so that blocked clients can catch up.</summary>
     public TimeSpan Pause { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
@@ -25,8 +25,8 @@ internal sealed record DefragmentationPolicy
     public bool IsOffline { get; init; }
 
     /// <summary>
-    /// Checks whether a database has enough unused space to be defragmented. The policy's minimums apply, except that a database above 80 %
-    /// of its quota qualifies as soon as more than 20 % of its file is unused.
+    /// Checks whether a database has enough unused space to be defragmented. The unused space must reach both <see cref="Free"/> and
+    /// <see cref="FreePercent"/>. If the database is above 80 % of its quota, it is enough that more than 20 % of its file is unused.
     /// </summary>
     public bool ShouldDefragment(EtcdDefragmentation database)
     {

@@ -11,7 +11,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
 
     protected override ProcedurePlan Plan(ClusterView state)
     {
-        // The first failure stops the phase, so start the cleanly stopped members first and the unreachable hosts last.
+        // If one member fails to start, the remaining members are skipped. So start the cleanly stopped members first, and the members on
+        // unreachable hosts last.
         ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberStatuses.Of(state, m, state.Find(m), ""))
             .Where(m => m.State is not (EtcdMemberState.Serving or EtcdMemberState.CatchingUp))
             .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 })
@@ -47,7 +48,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             await MemberStop.WaitUntilHealthyAsync(
                 QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
 
-        // If the cluster had a quorum, the quorum guard has already compared each member's data.
+        // Compare the data of the started members only if the cluster had no quorum. With a quorum, the quorum guard has already done so.
         if (!hadQuorum)
         {
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);

@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Features.Membership;
 internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasOldData, int MembersBefore)
 {
     /// <summary>
-    /// Whether an interrupted earlier attempt has already passed the host checks. They are not repeated, because the partly configured host
-    /// would fail them.
+    /// Whether the new member's host already passed the preflight checks in an interrupted attempt. The checks are then skipped, because
+    /// the partly configured host would fail them.
     /// </summary>
     public bool IsResumed { get; init; }
 }

@@ -18,7 +18,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <summary>The checks and actions on one member that joins, leaves or changes. The caller holds the locks.</summary>
+/// <summary>Performs the checks and actions that add, remove or change one member. The caller must have locked the hosts.</summary>
 /// <param name="context">Holds the desired topology or, for a removal, the current topology.</param>
 internal sealed class ClusterMembership(ClusterContext context, EtcdMember member, EtcdPlanSettings install)
 {
@@ -34,17 +34,18 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     private Disruption Removal => new(EtcdQuorumStep.Remove, Member);
 
-    /// <summary>
-    /// Locks the members' hosts. These may include the host of a joining member, which is not yet in the topology that the user passed.
-    /// </summary>
+    /// <summary>Locks the hosts of all members. For a member that is being added, the new member's host is locked too.</summary>
     public Task LockAsync(CancellationToken cancellationToken) => _quorumGuard.LockAsync([Member], cancellationToken);
 
+    /// <summary>Checks that the member's host does not belong to another cluster.</summary>
     /// <exception cref="EtcdHostException"><c>HostBelongsToOtherCluster</c>.</exception>
     public Task RequireNotForeignAsync(CancellationToken cancellationToken)
         => context.Guard?.CheckNewHostAsync(Member, cancellationToken) ?? Task.CompletedTask;
 
-    /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, and <c>UpgradeSkipsVersion</c> or <c>DowngradeUnsupported</c> if the
-    /// member's etcd cannot join the others.</exception>
+    /// <summary>
+    /// Checks that the member can join the cluster safely: no member starts with --force-new-cluster, and the etcd versions are compatible.
+    /// </summary>
+    /// <exception cref="EtcdHostException"><c>ForceNewClusterSet</c>, <c>UpgradeSkipsVersion</c>, <c>DowngradeUnsupported</c>.</exception>
     public Task RequireSafeJoinAsync(CancellationToken cancellationToken) => Task.WhenAll(
         _quorumGuard.RequireAsync(
             Topology.Members,
@@ -53,17 +54,21 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             cancellationToken),
         RequireVersionAsync(cancellationToken));
 
-    /// <summary>Plans the installation on the host in its current state, and reports anything that would make it fail.</summary>
+    /// <summary>
+    /// Checks that the member can be installed on its host. Computes the installation plan without running it, and reports any problem that
+    /// planning finds.
+    /// </summary>
     public Task RequireInstallableAsync(CancellationToken cancellationToken)
         => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
 
     /// <summary>
-    /// Checks only that the host has no different CA. Use it if the host's data will be moved aside first, so that the installation cannot
-    /// be planned yet.
+    /// Checks that the host does not have a different etcd CA. Use this instead of <see cref="RequireInstallableAsync"/> if the host's data
+    /// must be moved aside first, because the installation cannot be planned until then.
     /// </summary>
     public Task RequireSameCaAsync(CancellationToken cancellationToken)
         => InstallPhase.RequireSameCaAsync(context, _request, cancellationToken);
 
+    /// <summary>Returns the phase that runs the Test-EtcdHost checks on the member's host.</summary>
     /// <param name="isCleared">Whether the host's data is moved aside before the installation.</param>
     public Phase Preflight(bool isCleared) => InstallPhase.Preflight(
         context, isCleared ? _request with { Settings = install with { StaleData = EtcdStaleData.MoveAside } } : _request, anyData: false);
@@ -80,6 +85,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public Task RequireSafeRemovalAsync(CancellationToken cancellationToken)
         => _quorumGuard.RequireAsync([Member], NextStartRule.ForRemoval, cancellationToken);
 
+    /// <summary>Checks that the cluster would keep its quorum if the member were removed.</summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>.</exception>
     public Task RequireQuorumWithoutAsync(CancellationToken cancellationToken)
         => _quorumGuard.RequirePossibleAsync(Removal, cancellationToken);
@@ -110,11 +116,15 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     public Task AddLearnerAsync(CancellationToken cancellationToken)
         => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumStep.Add, []), cancellationToken);
 
-    /// <summary>Makes the member's host match the topology, and waits until etcd is healthy. A failure is reported.</summary>
-    /// <param name="catchUp">See <see cref="InstallOptions.CatchUpTimeout"/>.</param>
+    /// <summary>
+    /// Installs the member on its host as the topology describes, and waits until etcd is healthy. If the host fails, the error is reported
+    /// through the context's events.
+    /// </summary>
+    /// <param name="catchUp">How long a joining member may take to receive the cluster's data.</param>
     public Task InstallAsync(TimeSpan? catchUp, CancellationToken cancellationToken)
         => InstallPhase.RunAsync(context, _request, new() { CatchUpTimeout = catchUp }, cancellationToken);
 
+    /// <summary>Waits until the learner has caught up with the cluster, and then promotes it to a voting member.</summary>
     /// <param name="catchUp">How long to wait for the learner to catch up with the cluster.</param>
     /// <exception cref="EtcdTimeoutException"><c>LearnerCatchUpTimeout</c>: the member is still a learner, which does not affect the
     /// quorum.</exception>
@@ -148,13 +158,17 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             ? new EtcdClusterException(EtcdError.MemberAlreadyHealthy, Member.Name) { Subject = back }
             : null);
 
-    /// <summary>Removes a member that clients may still use, as <see cref="QuorumGuard.RemoveAsync"/> does. A repair does not use this,
-    /// because a member with wrong data must never be started again.</summary>
+    /// <summary>
+    /// Stops a member and then removes it from the cluster, so that its clients' requests do not fail (see
+    /// <see cref="QuorumGuard.RemoveAsync"/>). If the removal fails, the member is started again. Repair-EtcdMember therefore does not use
+    /// this method: a member with wrong data must never start again.
+    /// </summary>
     public Task RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
         => _quorumGuard.RemoveAsync(Member, RemovedId = id, cancellationToken);
 
     /// <summary>
-    /// Returns the phase that calls <see cref="ClearHostAsync"/>. A host that leaves the cluster permanently may be unreachable.
+    /// Returns the phase that stops etcd on a former member's host and moves its files aside (<see cref="ClearHostAsync"/>). If the host
+    /// leaves the cluster permanently, the phase tolerates that the host is unreachable.
     /// </summary>
     public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
     {
@@ -218,8 +232,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 throw refusal;
             }
 
-            // Check that the data is not in use: another run may have added the member again, or the address may belong to another member's
-            // host.
+            // Before moving the data aside, check that no current member uses it. Another command may have added this member again, or the
+            // address may now belong to another member's host.
             EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsMemberListKnown, cancellationToken)).Quorum;
             if (!now.IsMemberListKnown)
             {
@@ -248,8 +262,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     }
 
     /// <summary>
-    /// Writes the new member list to the other members' kubeadmcfg.yaml, in the staging folder and on their hosts. No member restarts: a
-    /// manifest lists the members at its first start, and etcd never reads that list again.
+    /// Writes the new member list to the other members' kubeadmcfg.yaml, in the staging folder and on their hosts. No member needs a
+    /// restart, because etcd reads the member list in its manifest only at its first start.
     /// </summary>
     public async Task UpdateConfigsAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
@@ -282,7 +296,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
             () => _quorumGuard.ObserveAsync([], cancellationToken), isReached, cancellationToken);
 
-    // The new address could belong to a different machine. Also refuse a stopped member, which would not start at the new address.
+    // Checks that the member's new address leads to the host that has the member's data, and not to a different machine. Also refuses a
+    // stopped member, which would not start at the new address.
     private async Task RequireSameHostAsync(string id, CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
@@ -335,8 +350,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // The number of Raft entries by which a learner may lag when it is promoted. It is stricter than etcd's own rule (90 % of the leader's
-    // index), which can leave a learner far behind.
+    // Returns how many Raft entries a learner may be behind and still be promoted. This limit is stricter than etcd's own, which accepts a
+    // learner at 90 % of the leader's index and so can promote a learner that is far behind.
     private static ulong MaxLag(ulong newest) => Math.Clamp(newest / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)

@@ -11,6 +11,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     /// <summary>The current topology, with the running cluster's ID.</summary>
     public EtcdTopology Current => context.Topology with { ClusterId = cluster.ClusterId };
 
+    /// <summary>Returns the only member in the list, or throws if the list does not have exactly one member.</summary>
     /// <exception cref="EtcdTopologyException"><c>SingleMemberRequired</c>.</exception>
     public static EtcdMember OneOf(ClusterContext context, IReadOnlyList<EtcdMember> members) => members is [{ } one] ? one
         : throw new EtcdTopologyException(EtcdError.SingleMemberRequired, string.Join(", ", members)) { Subject = context.Topology };
@@ -26,10 +27,12 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
             };
     }
 
-    /// <summary>Reads the member list, and requires that every other member is a voter at the address that the topology lists.</summary>
-    /// <param name="before">The member that is to change.</param>
-    /// <param name="after">The same member after the change. etcd may already list it this way if an earlier attempt was
-    /// interrupted.</param>
+    /// <summary>
+    /// Reads etcd's member list before one member is changed. Throws unless all remaining members are voters at the addresses in the
+    /// topology.
+    /// </summary>
+    /// <param name="before">The member before the change.</param>
+    /// <param name="after">The member after the change. etcd may already list these values if an earlier attempt was interrupted.</param>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>, <c>MemberListMismatch</c>.</exception>
     public static async Task<MemberList> ReadAsync(
         ClusterContext context, EtcdMember before, EtcdMember after, CancellationToken cancellationToken)
@@ -53,7 +56,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     public EtcdQuorumMember? Find(EtcdMember member)
         => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
 
-    /// <summary>Returns the entry of a voter that keeps its ID through the change.</summary>
+    /// <summary>Returns a voting member's entry in etcd's member list. The entry may have the member's old or new peer URL.</summary>
     /// <exception cref="EtcdClusterException"><c>MemberListMismatch</c>: the member is not listed, or is a learner.</exception>
     public EtcdQuorumMember Voter(EtcdMember before, EtcdMember after)
         => (Find(before) ?? Find(after)) is { IsLearner: false } found ? found : throw Differs($"{before} is not a voting member");

@@ -13,7 +13,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
 {
     private readonly long _start = context.Clock.GetTimestamp();
 
-    /// <summary>The settings that decide how the member's installation treats existing data.</summary>
+    /// <summary>The settings for installing the member, which decide what happens to existing etcd data on its host.</summary>
     public EtcdPlanSettings Install { get; init; } = new();
 
     /// <summary>How long to wait for a joining member to catch up with the cluster.</summary>
@@ -25,9 +25,13 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     protected ClusterMembership For(EtcdTopology topology, EtcdMember member)
         => new(Context.With(topology), topology.Members.First(m => m.Name == member.Name), Install);
 
+    /// <summary>
+    /// Returns the phase that records on the hosts that a membership change is in progress, so that other commands can detect an
+    /// interrupted change.
+    /// </summary>
     /// <param name="finishCommand">The command that finishes this change if it is interrupted.</param>
     protected Phase RecordChange(string finishCommand)
-        => new("record-change", "Record the change on the hosts, so that other commands detect it")
+        => new("record-change", "Record the membership change on the hosts, so that other commands can detect an unfinished change")
         {
             Pending = Change.On(Context.Topology.Members, "record the unfinished change"),
             Apply = token => OperationRecord.BeginAsync(Context.Hosts, OperationKind.MemberChange, finishCommand, token),
@@ -65,6 +69,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         Apply = token => changed.InstallAsync(catchUp: null, token),
     };
 
+    /// <summary>Returns the last two phases of a membership change: record the new list of members, and verify the cluster.</summary>
     /// <param name="desired">The topology after the change.</param>
     /// <param name="warnings">Warnings about follow-up steps for the operator.</param>
     protected Phase[] Finish(ClusterMembership changed, EtcdTopology desired, EtcdMembershipStatus status, params string?[] warnings) =>
@@ -76,7 +81,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
                 .. Change.OnWorkstation("update the topology"),
                 .. Change.On(
                     desired.Members, $"update {MemberSteps.KubeadmConfigPath}, and the backup timer if there is one",
-                    "delete the record of the change"),
+                    "delete the record of the unfinished membership change"),
             ],
             Apply = token => UpdateTopologyAsync(changed, desired, warnings, token),
         },
@@ -140,7 +145,8 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         }
         catch (EtcdClusterException e)
         {
-            // Do not fail: the membership change is complete, and the data may have differed before it.
+            // Report the failed data check, but do not fail the operation. The membership change is complete, and the members' data may
+            // have differed before the change.
             Context.Events.Incomplete(e);
         }
     }

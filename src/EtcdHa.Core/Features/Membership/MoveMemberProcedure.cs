@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Features.Membership;
 /// <param name="IsAnnounced">Whether an interrupted earlier attempt has already changed the member's peer URL.</param>
 internal sealed record MoveMemberState(ClusterMembership Moved, string Id, EtcdTopology Before, bool IsAnnounced);
 
-/// <summary>Moves a member to another address of the same host, with its data and one restart.</summary>
+/// <summary>Moves a member to another IP address of the same host. The member keeps its data and restarts once.</summary>
 internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember member, string address)
     : MembershipProcedure<MoveMemberState>(context)
 {
@@ -25,7 +25,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
         string servers = oldUrl == newUrl ? "" : $"; API servers that list {oldUrl} in --etcd-servers must use {newUrl} instead";
         var peerUrl = new MemberMoved(state.Id, moved.Member.PeerUrl(moved.Topology));
 
-        // The member answers at its old address until it restarts.
+        // Give the quorum guard the topology with the member's old address, because the member answers there until it restarts.
         (QuorumGuard quorumGuard, var restart) = (Context.With(state.Before).NewQuorumGuard(), new Disruption(EtcdQuorumStep.Restart, old));
         return new($"Move {member} from {member.Address} to {moved.Member.Address}, with one restart{servers}",
         [
@@ -40,7 +40,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
                 Pending = Change.On(member, $"replace {string.Join(", ", Certificates)} in {state.Before.CertificatesDirectory}"),
                 Apply = token => RenewAsync(state.Before, old, isCheck: false, token),
             }.When(!state.IsAnnounced),
-            new Phase("update-peer-url", "Give the other members the new address")
+            new Phase("update-peer-url", "Update the member's peer URL in etcd's member list")
             {
                 Preconditions = [token => quorumGuard.RequirePossibleAsync(restart, token)],
                 Pending = Change.OnCluster($"set the peer URL of {member} to {moved.Member.PeerUrl(moved.Topology)}"),

@@ -24,7 +24,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
                 + (HasCaKey ? "; no member has the CA key afterwards" : ""),
         [
             RecordChange($"Remove-EtcdMember -Member {member}") with { Preconditions = [leaving.RequireSafeRemovalAsync] },
-            new Phase("remove-member", "Hand over the leadership, stop the member if the quorum allows it, and remove it")
+            new Phase("remove-member", "Hand over the leadership, stop the member if the quorum allows it, and remove it from the cluster")
             {
                 Preconditions = [leaving.RequireQuorumWithoutAsync],
                 Pending = [.. Change.On(member, "stop etcd"), .. Change.OnCluster($"remove member {state.Id}")],

@@ -35,8 +35,8 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         EtcdQuorumMember other = list.Cluster.Members.FirstOrDefault(m => m.Id == id)
             ?? throw new EtcdClusterException(EtcdError.MemberIdNotFound, id) { Subject = list.Cluster };
 
-        // Refuse an ID that belongs to a member of the topology, even if that member has moved and the topology has its old address. If two
-        // entries of etcd's member list match the same topology member, only the first entry counts as that member.
+        // Refuse to remove a member by ID if the topology lists that member, even under an outdated address. If two entries of etcd's
+        // member list match the same topology member, only the first entry counts as that member.
         return other.Member is { } own && list.Cluster.Members.First(m => m.Member?.Name == own.Name) == other
             && (ClusterView.IsHealthy(other) || list.Find(own) == other)
             ? throw new EtcdClusterException(EtcdError.MemberIdInTopology, id, own) { Subject = own }

@@ -15,13 +15,14 @@ internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembe
     public bool HasDivergedData { get; init; }
 
     /// <summary>
-    /// Whether an interrupted earlier attempt has already started the new member, so that only the last steps of the join remain.
+    /// Whether an earlier, interrupted repair has already started the replacement member. If true, only the remaining steps of joining the
+    /// cluster are run.
     /// </summary>
     public bool IsStarted { get; init; }
 
     /// <summary>
-    /// Whether an interrupted earlier attempt has already added the learner. The host checks are then skipped, because the partly
-    /// configured host would fail them.
+    /// Whether an earlier, interrupted repair has already added the replacement member as a learner. If true, the preflight checks are
+    /// skipped, because the partly configured host would fail them.
     /// </summary>
     public bool HasPassedPreflight { get; init; }
 
@@ -68,7 +69,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         [
             joining.Preflight(isCleared: true).When(!state.IsStarted && !state.HasPassedPreflight),
 
-            // Save a snapshot first, because one more failure may cost the quorum until the repaired member votes again.
+            // Save a snapshot before the repair. Until the repaired member is a voter again, one more failure may cause a quorum loss.
             SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, member, token))
                 .When(!SkipSnapshot && !state.IsStarted),
             RecordChange(FinishCommand(joining.Member)) with
@@ -109,7 +110,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         ClusterMembership joining = For(desired, repaired);
         bool isRecorded = await joining.IsRecordedAsync(FinishCommand(repaired), cancellationToken);
 
-        // If the member is healthy and its host has a record of this repair, an interrupted run has already promoted it.
+        // A healthy member needs no repair, unless its host has a record of an unfinished repair. In that case, an earlier command was
+        // interrupted after it had promoted the member, and the repair must still be finished.
         bool isHealthy = old is { ServingState: EtcdServingState.Serving };
         bool hasOtherData = isHealthy && await HasDivergedDataAsync(cancellationToken);
         if (isHealthy && !hasOtherData && !(isRecorded && there == old))

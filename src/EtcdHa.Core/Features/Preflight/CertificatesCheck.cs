@@ -5,8 +5,8 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks that existing certificates on the host match the kubeadm guide and the staging folder's CA, and reports those that would be
-/// replaced.
+/// Checks that existing certificates on the host match the kubeadm HA etcd guide and the staging folder's CA, and reports those that would
+/// be replaced.
 /// </summary>
 internal sealed class CertificatesCheck : IHostCheck
 {

@@ -12,7 +12,9 @@ internal static class ClockCheck
     private static readonly TimeSpan WarningThreshold = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ErrorThreshold = TimeSpan.FromSeconds(30);
 
-    /// <summary>Returns one or two results per host, in the order of the samples.</summary>
+    /// <summary>
+    /// Evaluates one clock reading per host. Returns one or two check results for each host, in the same order as the readings.
+    /// </summary>
     public static IReadOnlyList<IReadOnlyList<CheckResult>> Evaluate(IReadOnlyList<ClockSample?> samples)
     {
         TimeSpan[] offsets = [.. samples.OfType<ClockSample>().Select(s => s.Offset).Order()];

@@ -11,18 +11,19 @@ namespace EtcdHa.Core.Features.Preflight;
 /// </summary>
 internal static class DiskLatencyCheck
 {
-    /// <summary>The timeout of the script. A script that takes longer is blocked on the disk.</summary>
+    /// <summary>The timeout of the script that measures disk latency. If the script takes longer, the disk is not responding.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// Returns the script, which runs for about 1.5 seconds. It preallocates the file, as etcd does for its write-ahead log, and uses dd's
-    /// own timing to exclude process startup. With BusyBox, it uses fsync instead of fdatasync.
+    /// Returns the script that measures disk latency, which runs for about 1.5 seconds. The script preallocates its test file, as etcd does
+    /// for its write-ahead log. It uses the times that dd reports, which exclude process startup. With BusyBox, it uses fsync instead of
+    /// fdatasync.
     /// </summary>
-    /// <param name="isVerdictEnough">Whether to time batches of ten writes first. If every batch takes under 10 ms, so does every
-    /// write.</param>
+    /// <param name="isVerdictEnough">Whether to try a quicker test first, which times batches of ten writes. If every batch takes under 10
+    /// ms, every single write does too.</param>
     public static string Script(EtcdTopology topology, bool isVerdictEnough) => PreflightFunctions.Nearest + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
@@ -69,7 +70,8 @@ internal static class DiskLatencyCheck
         double Within(double share) => times[(int)Math.Ceiling(share * times.Length) - 1];
     }
 
-    // The heartbeat interval must exceed the disk sync time. etcd's tuning guide sets the election timeout to ten heartbeats.
+    // Returns the advice for a slow disk. The suggested etcd heartbeat interval is longer than the measured disk sync time. The suggested
+    // election timeout is ten heartbeats, as etcd's tuning guide recommends.
     private static string Remedy(double milliseconds)
     {
         int heartbeat = Math.Clamp((int)Math.Ceiling(milliseconds * 3 / 100) * 100, 200, 5000);

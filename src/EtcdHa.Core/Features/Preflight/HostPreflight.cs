@@ -4,20 +4,19 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Runs all preflight checks on all hosts of a cluster, including the connections between them, before any change is made. Each host takes
-/// three round trips. The first inspects the host and starts a listener on unused ports, the second tests connections, images and the disk,
-/// and the third stops the listener.
+/// Runs all preflight checks on all hosts of a cluster, including connection tests between the hosts. Each host runs three scripts. The
+/// first inspects the host and starts a temporary listener on etcd's ports if they are unused. The second tests the connections, the images
+/// and the disk. The third stops the listener.
 /// </summary>
 internal static class HostPreflight
 {
-    /// <param name="topology">The topology, with the staging folder's token.</param>
+    /// <summary>Runs the preflight checks on the given hosts.</summary>
+    /// <param name="topology">The topology, with the initial-cluster-token from the staging folder.</param>
     /// <param name="hosts">The hosts to check, one per member. Connections are tested between these hosts.</param>
     /// <param name="cancellationToken">Cancels the checks. Listeners and temporary files are removed even after cancellation.</param>
-    /// <returns>
-    /// The results in host order, most severe first for each host. A host that cannot be reached or inspected gets a result with the
-    /// reason, and the other hosts are still checked. The installation can proceed if no result is an
-    /// <see cref="EtcdCheckSeverity.Error"/>.
-    /// </returns>
+    /// <returns>The results in host order, most severe first for each host. A host that cannot be reached or inspected gets a result with
+    /// the reason, and the other hosts are still checked. The installation can proceed if no result is an
+    /// <see cref="EtcdCheckSeverity.Error"/>.</returns>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is unknown, so the etcd image cannot be determined.</exception>
     public static async Task<IReadOnlyList<EtcdHostCheck>> RunAsync(
         EtcdTopology topology, IReadOnlyList<PreflightHost> hosts, PreflightOptions options, TimeProvider clock, Action<string> progress,

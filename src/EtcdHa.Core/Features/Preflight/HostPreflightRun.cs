@@ -11,7 +11,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
-    // How long to wait for the temporary listener to stop after Ctrl+C. It is short, because the prompt must return within 2 s.
+    // How long to wait, after Ctrl+C, for the host to stop the temporary listener on etcd's ports. The wait is short, because the
+    // PowerShell prompt must return within 2 s.
     private static readonly TimeSpan CancelledStopTimeout = TimeSpan.FromSeconds(0.3);
 
     private static readonly IHostCheck[] Checks =
@@ -21,7 +22,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
         new DataDirectoryCheck(), new CertificatesCheck(), new ManifestCheck(),
     ];
 
-    // Results collected before the final evaluation. The queue is concurrent because two queries can run at the same time.
+    // The check results that are recorded while the host is being queried. The queue is concurrent, because two queries can run at the same
+    // time.
     private readonly ConcurrentQueue<CheckResult> _results = [];
     private RemoteAnswer _probe = new(host.HostName, "");
     private RemoteAnswer _stopped = new(host.HostName, "");
@@ -62,7 +64,10 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
         }
     }
 
-    /// <summary>Tests the connections and checks the images, and measures disk latency in parallel.</summary>
+    /// <summary>
+    /// Tests the connections from this host to the other members, and checks the host's container images. Measures the disk latency at the
+    /// same time.
+    /// </summary>
     public async Task ProbeAsync(IEnumerable<(EtcdMember Member, int Port)> endpoints, CancellationToken cancellationToken)
     {
         if (Inspection is null)
@@ -85,7 +90,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
     }
 
     /// <summary>
-    /// Stops the temporary listener, even after earlier failures. If the connection is lost, the listener exits after its timeout.
+    /// Stops the temporary process that listens on etcd's ports for the connection tests, even if earlier checks failed. If the SSH
+    /// connection is lost, that process exits by itself after a timeout.
     /// </summary>
     /// <param name="isHurried">Whether Ctrl+C was pressed. If so, the method does not wait for an unresponsive host.</param>
     public async Task StopListenerAsync(bool isHurried)
@@ -100,7 +106,7 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
             }
             catch (OperationCanceledException)
             {
-                // The listener exits after its own timeout.
+                // Give up on stopping the temporary listener. It exits by itself after its timeout.
             }
         }
     }
@@ -145,7 +151,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
         }
     }
 
-    // Records a failure as the result of one check, so that the results of the other checks are not lost.
+    // Runs scripts on the host. An error is recorded as a failed check instead of being thrown, so that the results of the other checks are
+    // not lost.
     private async Task<RemoteAnswer> RunAsync(
         EtcdHostCheckKind? kind, string what, IEnumerable<string> scripts, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -18,7 +18,10 @@ internal static class ImageCheck
     // The prefix of the output lines for the sandbox image.
     private const string Sandbox = "sandbox-";
 
-    /// <summary>Returns the script for an inspected host; empty if the host has no usable container tool.</summary>
+    /// <summary>
+    /// Returns the shell script that checks whether a host has the etcd and sandbox images. The script is empty if the host has no usable
+    /// tool for listing images.
+    /// </summary>
     public static string Script(PreflightSubject subject, HostAnswer inspection)
     {
         if (ToolOf(subject, inspection) is not { Tool: { } tool } found)
@@ -69,7 +72,8 @@ internal static class ImageCheck
         string? found = answer.Value(prefix + "image")?.Trim();
         if (found is null or not "")
         {
-            return found is null ? Unknown(kind, "whether it has the image") : Pass(kind, $"{image} is present", ImageTool.DigestIn(found));
+            return found is null ? Unknown(kind, $"whether {image} has been pulled")
+                : Pass(kind, $"{image} is present", ImageTool.DigestIn(found));
         }
 
         (string host, string port) = Registry(image);
@@ -83,9 +87,10 @@ internal static class ImageCheck
             [not "no-tool" and var code, var output] => Warn(
                 kind,
                 $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.DescribeFailure(code, output)})",
-                $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. Otherwise, {remedy}."),
+                $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. "
+                + $"If the pull fails, {remedy}."),
             _ => Warn(
-                kind, $"{absent}: the kubelet has to pull it before etcd starts",
+                kind, $"{absent}: the kubelet has to pull the image before etcd starts",
                 "Run Install-EtcdImage to pull the image in advance and test the connection to the registry."),
         };
     }
@@ -107,7 +112,7 @@ internal static class ImageCheck
             ? r with
             {
                 Severity = EtcdCheckSeverity.Warning,
-                Finding = $"{r.Finding}, but its digest is {id}; other hosts have {common}",
+                Finding = $"{r.Finding}, but the image digest is {id} on this host and {common} on other hosts",
                 Remedy = "Remove the image on this host and run Install-EtcdImage. The tag was overwritten, or the registries differ.",
             }
             : r)];

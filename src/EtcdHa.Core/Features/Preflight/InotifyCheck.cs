@@ -11,10 +11,12 @@ namespace EtcdHa.Core.Features.Preflight;
 /// </summary>
 internal sealed class InotifyCheck : IHostCheck
 {
-    // The kubelet uses one instance each for manifests, volume plugins, plugin sockets, the serving certificate and cgroups.
+    // The number of inotify instances that the kubelet needs: one each for manifests, volume plugins, plugin sockets, the serving
+    // certificate and cgroups.
     private const int KubeletInstances = 5;
 
-    // Use cat: the shell's read builtin reads one byte at a time, and these /proc files return data only for the first read.
+    // Read the inotify limits with cat. The shell's read builtin would not work: it reads one byte at a time, and these /proc files return
+    // data only for the first read.
     public HostQuery Query(PreflightSubject subject) => new("""
         set -- $(cat /proc/sys/fs/inotify/max_user_instances /proc/sys/fs/inotify/max_user_watches)
         used=$(find /proc/[0-9]*/fd -user 0 -lname 'anon_inode:*inotify*' 2>/dev/null | wc -l)
@@ -34,13 +36,17 @@ internal sealed class InotifyCheck : IHostCheck
             yield break;
         }
 
-        // Both the kubelet and systemd watch every cgroup. A running kubelet already has its instances and watches.
+        // Warn only if the kubelet is not running, because a running kubelet already has the inotify instances and watches that it needs.
+        // Each cgroup needs two watches: one for the kubelet and one for systemd.
         bool isRunning = answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
         yield return !isRunning && instances < used + KubeletInstances ? Warn(
-                Kind, $"fs.inotify.max_user_instances is {instances}, and root uses {used}; the kubelet needs {KubeletInstances} more",
+                Kind,
+                $"fs.inotify.max_user_instances is {instances}, root already uses {used}, and the kubelet needs {KubeletInstances} more",
                 Remedy)
             : !isRunning && watches < 2 * cgroups ? Warn(
-                Kind, $"fs.inotify.max_user_watches is {watches}, and the kubelet and systemd watch {cgroups} cgroups each", Remedy)
+                Kind,
+                $"fs.inotify.max_user_watches is only {watches}, but the kubelet and systemd need {cgroups} watches each, one per cgroup",
+                Remedy)
             : Pass(Kind, $"{instances} instances and {watches} watches");
     }
 }

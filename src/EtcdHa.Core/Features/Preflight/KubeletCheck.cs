@@ -28,7 +28,8 @@ internal sealed class KubeletCheck : IHostCheck
             ];
     }
 
-    // A kubelet installed from a package crash-loops until it is configured, so that is an error only after configuration.
+    // A stopped kubelet is an error only if it has already been configured. A kubelet that was just installed from a package crash-loops
+    // until it is configured.
     private static CheckResult OfUnit(UnitState unit, bool isConfigured)
     {
         string state = $"{unit.ActiveState}, {unit.SubState}";

@@ -68,7 +68,8 @@ internal sealed class PortCheck : IHostCheck
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(PreflightSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
-    // An etcd process that another user owns is never this member, regardless of its arguments.
+    // Returns the processes that listen on the host. An etcd process that another user owns is never treated as the member's own etcd, even
+    // if its arguments match.
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);

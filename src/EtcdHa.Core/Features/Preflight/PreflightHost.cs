@@ -12,7 +12,8 @@ internal sealed record PreflightHost(
     public HostAnswer? Known { get; init; }
 
     /// <summary>Connects to a member's host. A connection error is returned in the result instead of being thrown.</summary>
-    /// <param name="nameOf">Returns the member's SSH target. Its errors are handled like those of <paramref name="open"/>.</param>
+    /// <param name="nameOf">Returns the name of the member's SSH target. If this function throws, the error is also returned in the
+    /// result.</param>
     public static async Task<PreflightHost> OpenAsync(
         EtcdMember member, ExpectedFiles expected, Func<EtcdMember, string> nameOf, Func<EtcdMember, Task<HostSession>> open)
     {

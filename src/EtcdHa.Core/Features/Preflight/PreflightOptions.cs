@@ -3,8 +3,8 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>The installation options that affect the preflight checks.</summary>
 /// <param name="Generator">The tool that will generate the manifest. Only <see cref="EtcdManifestGenerator.Kubeadm"/> needs
 /// kubeadm.</param>
-/// <param name="SkipsExactMeasurements">Whether passing results are hidden from the user, so that exact measurements can be
-/// skipped.</param>
+/// <param name="SkipsExactMeasurements">Whether the checks may skip exact measurements. Set this if the user will not see the results of
+/// checks that pass.</param>
 internal sealed record PreflightOptions(
     EtcdManifestGenerator Generator = EtcdManifestGenerator.Native,
     EtcdStaleData StaleData = EtcdStaleData.Refuse,

@@ -15,7 +15,9 @@ internal sealed record ReachableEndpoint(EtcdMember Member, int Port, bool? IsLi
 /// <summary>Tests real TCP connections from one host to the client and peer ports of all other hosts.</summary>
 internal static class ReachabilityCheck
 {
-    /// <param name="endpoints">The ports to connect to. The script uses the same addresses as the members' peers.</param>
+    /// <summary>Returns a shell script that tests a TCP connection to each given member port.</summary>
+    /// <param name="endpoints">The members and ports to connect to. Each member is contacted at the address that its etcd peers
+    /// use.</param>
     public static string Script(IEnumerable<(EtcdMember Member, int Port)> endpoints) => PreflightFunctions.Connect + $$"""
         reach() { printf 'reach|%s:%s|%s\n' "$1" "$3" "$(connect "$2" "$3")"; }
         {{string.Join('\n', endpoints.Select(e => $"reach {ShellArguments(e.Member)} {e.Port} &"))}}

@@ -70,7 +70,8 @@ internal sealed class RuntimeCheck : IHostCheck
         if (runtime.CgroupDriver is { } driver)
         {
             yield return configured == driver ? Pass(Driver, $"the kubelet and the runtime both use {driver}", driver)
-                : configured is null || isReported ? Pass(Driver, $"the runtime uses {driver}, and the kubelet will use the same", driver)
+                : configured is null || isReported
+                    ? Pass(Driver, $"the container runtime uses the {driver} cgroup driver, and the kubelet will use the same", driver)
                 : Error(
                     Driver, $"the kubelet is configured for {configured}, but {runtime.Runtime} uses {driver}",
                     $"Run Install-EtcdKubeletService to switch the kubelet to {driver}, "

@@ -5,7 +5,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Checks that swap is off. The kubelet's failSwapOn is enabled by default, and the kubeadm guide does not change it.</summary>
+/// <summary>Checks that swap is off, because by default the kubelet refuses to start while swap is on (failSwapOn).</summary>
 internal sealed class SwapCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject)

@@ -3,7 +3,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Checks that systemd is process 1, because the kubeadm guide runs the kubelet as a systemd unit.</summary>
+/// <summary>Checks that systemd is process 1, because the kubeadm HA etcd guide runs the kubelet as a systemd unit.</summary>
 internal sealed class SystemdCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject) => new("""
@@ -20,7 +20,7 @@ internal sealed class SystemdCheck : IHostCheck
             null or "" => Unknown(EtcdHostCheckKind.Systemd, "the name of process 1"),
             var other => Error(
                 EtcdHostCheckKind.Systemd, $"process 1 is {other}, not systemd",
-                "Use a host that boots with systemd. EtcdHa runs the kubelet as a systemd unit, as the kubeadm guide does."),
+                "Use a host that boots with systemd. EtcdHa runs the kubelet as a systemd unit, as the kubeadm HA etcd guide does."),
         };
     }
 }

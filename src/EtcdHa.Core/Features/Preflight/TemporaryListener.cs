@@ -17,8 +17,9 @@ internal static class TemporaryListener
     public static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// Returns a script that starts the listener and prints its ports. If the host has an etcd manifest, the ports are left free for etcd.
-    /// The script uses setsid because sudo terminates its own session.
+    /// Returns a script that starts a temporary listener on the member's ports and prints those ports. If the host has an etcd manifest, no
+    /// listener is started, so that the ports stay free for etcd. The script uses setsid, so that the listener keeps running when sudo ends
+    /// its session.
     /// </summary>
     public static string Script(PreflightSubject subject, string marker) => $$"""
         [ ! -e {{PosixShell.Quote(MemberSteps.ManifestPath)}} ] || exit 0

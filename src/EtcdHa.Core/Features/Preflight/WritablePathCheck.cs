@@ -14,7 +14,8 @@ internal sealed class WritablePathCheck : IHostCheck
 {
     private const string Home = "~";
 
-    // Use "env test" for the manifest folder, because BusyBox's built-in test assumes that root can write anywhere.
+    // The script checks the manifest folder with "env test" instead of the shell's built-in test, because BusyBox's built-in test always
+    // reports that root can write.
     public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + PreflightFunctions.LastLine + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe= as=

@@ -18,7 +18,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>The observation, checks and actions of <see cref="RestoreProcedure"/>. Each action may be interrupted and repeated.</summary>
+/// <summary>
+/// Implements the individual steps of a cluster restore for <see cref="RestoreProcedure"/>. Each step can safely be repeated after an
+/// interruption.
+/// </summary>
 internal sealed class ClusterRestore(ClusterContext context, RestoreRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
     private readonly long _start = context.Clock.GetTimestamp();
@@ -63,7 +66,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.ClusterHasQuorum, context.Topology) { Subject = now };
         }
 
-        // Stopped members that still have their data would form a quorum if they were started.
+        // Refuse the restore if enough stopped members still have their data. Starting those members would bring the quorum back.
         EtcdMember[] able = DataGroup.Largest(state.Pending.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Data);
         if (able.Length > context.Topology.Members.Count / 2)
         {
@@ -83,7 +86,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         => InstallPhase.RequireSameCaAsync(context, Install(state.Desired, state.Members), cancellationToken);
 
     /// <summary>
-    /// Records the restore on each host and checks that it has a usable restore tool, before the surviving member is stopped.
+    /// Writes a record of the restore on each host, and checks that each host can run a suitable restore tool (etcdutl or etcdctl). In a
+    /// restore from a surviving member, this runs before that member is stopped.
     /// </summary>
     public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -98,7 +102,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }, cancellationToken);
         if (_tools.Values.Any(tool => !tool.CanBumpRevision))
         {
-            context.Events.Warning("The revision is not bumped. Clients of the old cluster may mistake new data for their cached data.");
+            context.Events.Warning("The restore does not bump the etcd revision, so revision numbers may be reused. "
+                + "Clients of the old cluster may mistake new data for their cached data.");
         }
     }
 
@@ -191,15 +196,17 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         _verified = view.Quorum;
     }
 
-    /// <summary>Deletes the working files, takes the first scheduled backup, and reports the restored cluster.</summary>
-    /// <remarks>Reports <c>RestoreAlreadyFinished</c> instead if the cluster has been in use since the interrupted run, because it then no
-    /// longer holds just the restored data.</remarks>
+    /// <summary>Deletes the restore's working files, takes the first scheduled backup, and reports the restored cluster.</summary>
+    /// <remarks>
+    /// If the restore was resumed and clients have written to the cluster in the meantime, the cluster holds more than the restored data.
+    /// The method then reports <c>RestoreAlreadyFinished</c> instead.
+    /// </remarks>
     public async Task CleanUpAsync(RestoreState state, EtcdTopology restored, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
 
-        // Read the snapshot from a host that still has its restore record, because an interrupted attempt may have cleaned up the other
-        // hosts.
+        // If the workstation has no copy of the restored snapshot, read it on a host that still has the restore's working files. An
+        // interrupted attempt may already have deleted these files on the other hosts.
         DataPosition? position = state.Source.Content is { } content
             ? DataPosition.Of(content)
             : await HostDatabase.PositionAsync(
@@ -208,7 +215,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
         long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).LatestRevision;
 
-        // Take the backup after reading the revision, because the backup writes a record to etcd.
+        // Take the first scheduled backup only after reading the cluster's revision. A backup writes a key to etcd, which raises the
+        // revision.
         if (restored.BackupSchedule is not null)
         {
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
@@ -260,12 +268,13 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
     }
 
-    // Returns the ID by which an interrupted restore is recognized. It includes the etcd image, because only some etcd versions can bump
-    // the revision, so data restored with different images may differ.
+    // Returns the ID that a later command uses to recognize and resume an interrupted restore. The ID includes the etcd image, because
+    // different images can restore different data: only some etcd versions can bump the revision.
     private static string IdOf(RestoreSource source, EtcdTopology desired)
         => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
-    // Computes the cluster ID in advance, so that a member that later loses its data does not bootstrap a separate cluster.
+    // Returns the topology with the new initial-cluster-token and the cluster ID that results from it. With the ID recorded, a member that
+    // later loses its data does not bootstrap a separate cluster.
     private static EtcdTopology Bootstrapped(EtcdTopology topology, string token)
     {
         EtcdTopology restored = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
@@ -285,8 +294,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return null;
         }
 
-        // Start a new restore instead of resuming if etcd has already run with the restored data and some member lacks that data. Resuming
-        // would give that member older data under the same cluster ID.
+        // Do not resume the interrupted restore if etcd has already run with the restored data while some member is still not restored.
+        // That member would get older data than its peers under the same cluster ID. Start a new restore instead.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
         return hasRun && resumed.Pending.Length > 0 ? null : resumed;
@@ -340,7 +349,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             : throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why) { Subject = topology };
     }
 
-    // Observes again just before members are stopped, because the quorum may have come back during the upload.
+    // Inspects the hosts again just before the restore stops members. The cluster may have regained its quorum while the snapshot was being
+    // uploaded.
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreState now = state with { Hosts = await ObserveHostsAsync(state.Desired, cancellationToken) };
@@ -358,8 +368,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken);
     }
 
-    // Returns the newest revision known before the restore, and the revision to bump to. The result is cached. The first call must happen
-    // before the old data is moved aside, unless an interrupted attempt has recorded the revisions on the hosts.
+    // Returns two etcd revisions: the newest one known before the restore, and the one that the restored data is bumped to. The result is
+    // cached. Make the first call before the members' old data is moved aside, because that data is read here. This order does not matter
+    // if an interrupted attempt has already recorded the revisions on the hosts.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions

@@ -43,8 +43,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         ShortTime, cancellationToken);
 
     /// <summary>
-    /// Uses the member's own database as the snapshot, through a hard link. etcd must be stopped permanently, so that the file no longer
-    /// changes.
+    /// Makes the member's own database the snapshot to restore from, by creating a hard link to it. etcd must already be stopped and must
+    /// stay stopped, so that the database no longer changes.
     /// </summary>
     public Task KeepDatabaseAsync(CancellationToken cancellationToken) => ChangeAsync(
         "keep the member's data",
@@ -52,8 +52,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         ShortTime, cancellationToken);
 
     /// <summary>
-    /// Deletes working files that came from a different snapshot. The source member's data may have changed since a restore was
-    /// interrupted.
+    /// Deletes the working files of an interrupted restore if they came from a different snapshot. This can happen in a restore from a
+    /// surviving member, whose data may have changed since the interruption.
     /// </summary>
     public Task DeleteStaleFilesAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
         "check for an earlier copy of the snapshot",
@@ -143,7 +143,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     }
 
     /// <summary>
-    /// Records that members may now run with the new data. Does nothing if an interrupted run has already cleaned up this host.
+    /// Records on the host that members may now be running with the restored data. Does nothing if an interrupted attempt has already
+    /// deleted the restore's working folder on this host.
     /// </summary>
     public Task MarkStartedAsync(CancellationToken cancellationToken) => ChangeAsync(
         "record the start of the members", "[ ! -d \"$folder\" ] || { : > \"$folder/started\"; sync -- \"$folder\"; }\n", ShortTime,

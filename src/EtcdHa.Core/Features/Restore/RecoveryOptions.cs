@@ -45,7 +45,8 @@ internal sealed class RecoveryOptions(ClusterContext context)
     private EtcdRecoveryOption[] WithQuorum(MemberData target)
         => target.IsUnreachable ? [Start([target]), Replace(target)] : [target.CanStart ? Start([target]) : Repair(target)];
 
-    // Sort by the position in the data, never by file time. The revision comes first, because each restore resets the Raft term and index.
+    // Sorts the recovery options by revision and then by Raft index, never by file time. The revision takes precedence, because each
+    // restore resets the Raft term and index.
     private static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all)
     {
         long? newest = all.Max(o => o.Revision);
@@ -144,16 +145,18 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
     private sealed record Seen(DataDirectoryState Data, long? Size, HostEtcd Etcd);
 
-    // Data is null if the host does not answer, or if the data is not where the topology expects it.
+    // The data that a member has on its host. The Data property is null if the host does not answer, or if etcd's data is not in the
+    // topology's data directory.
     private sealed record MemberData(EtcdMember Member, EtcdServingState Service, string Reason, DataDirectoryState? Data, long? Size)
     {
         public DataPosition? Position { get; init; }
 
-        /// <summary>The reason why the data cannot be inspected although the host answers.</summary>
+        /// <summary>The reason why a member's data cannot be inspected although its host is reachable.</summary>
         public EtcdHostException? Obstacle { get; init; }
 
         /// <summary>
-        /// Whether starting the member may be enough: its host could not be inspected, or it has data but is not running.
+        /// Whether starting the member may be enough to recover it. True if the member has data but is not running, or if its host could
+        /// not be inspected.
         /// </summary>
         public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdServingState.NotServing);
 

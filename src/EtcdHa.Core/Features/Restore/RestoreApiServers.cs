@@ -66,7 +66,8 @@ internal sealed class RestoreApiServers(
     /// <summary>Restarts the API servers one at a time. Every failure becomes part of <see cref="Failure"/>.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
-        // The last ready API server restarts too: a short outage is better than a cache with data from before the restore.
+        // Restart every API server, even the only one that is ready. A short outage is better than an API server whose cache holds data
+        // from before the restore.
         _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
 
         async Task ApplyAsync(ApiServerHost server)

@@ -6,9 +6,11 @@ using EtcdHa.Core.Host.DataDirectory;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>Rebuilds a cluster that has lost its quorum, from a snapshot or from the data of one member. Every host first gets its new data
-/// beside the old. Only then are the old members stopped and the data swapped. The restored cluster has a new token, so no old member can
-/// join it. <see cref="ClusterRestore"/> has the actions.</summary>
+/// <summary>
+/// Rebuilds a cluster that has lost its quorum, from a snapshot or from the data of one member. Every host first gets the restored data
+/// next to its old data. Only then are the old members stopped and their data replaced. The restored cluster has a new
+/// initial-cluster-token, so no old member can join it. <see cref="ClusterRestore"/> implements the individual actions.
+/// </summary>
 internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest request) : Procedure<RestoreState>(context)
 {
     private const string Stop = "stop etcd and move its manifest aside";
@@ -41,23 +43,24 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Apply = token => Restore.PrepareAsync(state, token),
             },
 
-            // Disable these members before the others stop. Without a running member that has data, they would bootstrap an empty cluster.
-            new("disable-empty-members", "Keep the members without data from starting")
+            // Disable the members that have no data before the other members stop. If no member with data is running, the members without
+            // data would bootstrap an empty cluster.
+            new("disable-empty-members", "Prevent members that have no data from starting")
             {
                 Pending = Change.On(empty, Stop),
                 Apply = token => Restore.StopAsync(state, empty, token),
             },
-            new Phase("stop-survivor", $"Stop all members, {state.Source.Survivor} last, and keep its database")
+            new Phase("stop-survivor", $"Stop all members, {state.Source.Survivor} last, and keep that member's database")
             {
                 Pending = Change.On(open.Except(empty), Stop),
                 Apply = token => Restore.StopSurvivorAsync(state, token),
             }.When(stopsSurvivor),
-            new("build-data", "Copy the data to the hosts, verify its checksum, and restore it beside the old data")
+            new("build-data", "Copy the snapshot to the hosts, verify its checksum, and restore it beside the old data")
             {
                 Pending = Change.On(open, $"write the snapshot and the new data to {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),
             },
-            new("swap-data", "Verify again that there is no quorum, and swap the data")
+            new("swap-data", "Verify again that there is no quorum, and replace the old data with the restored data")
             {
                 Pending =
                 [
@@ -67,18 +70,18 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Apply = token => Restore.SwapDataAsync(state, token),
                 IsPointOfNoReturn = true,
             },
-            new("update-topology", "Record the token and the ID of the restored cluster")
+            new("update-topology", "Record the restored cluster's initial-cluster-token and ID in the topology")
             {
                 Pending = Change.OnWorkstation("update the topology"),
                 Apply = async token => Topology = await Restore.RecordAsync(state, token),
             },
-            new("start-members", "Start all members together, disarm the snapshot's alarms, and wait until they are healthy")
+            new("start-members", "Start all members together, disarm the snapshot's alarms, and wait until the members are healthy")
             {
                 Preconditions = [token => Restore.RequireInstallableAsync(state, token)],
                 Pending = InstallPhase.Changes(desired, state.Members, "start etcd"),
                 Apply = token => Restore.StartAsync(state, Topology, token),
             },
-            new("verify-cluster", "Verify the member list, that all members have the same data, and that each accepts a write")
+            new("verify-cluster", "Verify that the member list is correct, and that all members have the same data and accept writes")
             {
                 Verify = token => Restore.VerifyAsync(state, token),
             },
@@ -117,7 +120,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             + (state.Missing.Length > 0 ? $". Repair {string.Join(", ", state.Missing.AsEnumerable())} afterwards" : "")
             + (state.IsResumed ? ". This resumes a restore that was interrupted" : "");
 
-    // A problem with the control plane must not keep the restore of etcd from finishing.
+    // Reports a failed API server restart without throwing, so that a control plane problem cannot keep the etcd restore from finishing.
     private Task ReportApiServers()
     {
         if (_apiServers.Failure is { } failure)

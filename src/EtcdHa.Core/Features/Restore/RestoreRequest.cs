@@ -19,6 +19,8 @@ internal sealed record RestoreRequest(string ClusterName)
     /// <summary>Whether a snapshot of another cluster is accepted.</summary>
     public bool MayBeForeign { get; init; }
 
-    /// <summary>Whether to continue even if the image's etcd is too old to bump the revision.</summary>
+    /// <summary>
+    /// Whether to restore even if the etcd in the topology's image is too old to raise the restored revision (--bump-revision).
+    /// </summary>
     public bool MayKeepRevision { get; init; }
 }

@@ -11,7 +11,7 @@ internal sealed record RestoreSource(string Id)
     /// <summary>The open snapshot file, or null if the surviving member's database has not been downloaded yet.</summary>
     public FileStream? File { get; init; }
 
-    /// <summary>The result of reading <see cref="File"/>.</summary>
+    /// <summary>The information that was read from the snapshot in <see cref="File"/>.</summary>
     public EtcdSnapshot? Content { get; init; }
 
     public EtcdMember? Survivor { get; init; }

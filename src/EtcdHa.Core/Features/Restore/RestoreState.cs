@@ -23,8 +23,8 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
     public EtcdMember[] Missing => [.. Desired.Members.Except(Members)];
 
     /// <summary>
-    /// The members that still need the new data. While the surviving member still has its old data, all members do, because that data may
-    /// have changed since the others were restored from it.
+    /// The members that still need the restored data. In a restore from a member's data, all members need it until that source member has
+    /// been restored too, because the source data may have changed since the other members were restored.
     /// </summary>
     public EtcdMember[] Pending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
         ? Members
@@ -35,7 +35,9 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
     public bool IsRestored(EtcdMember member)
         => DataOwnership.Of(Desired, member, Hosts[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
 
-    /// <summary>Returns the record of this restore on a member's host, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the record that the current restore has written to a member's host, or null if the host has no such record.
+    /// </summary>
     public RestoreRecord? MarkOf(EtcdMember member)
         => Hosts.GetValueOrDefault(member.Name)?.Mark is { } mark && mark.Token == Desired.InitialClusterToken ? mark : null;
 }

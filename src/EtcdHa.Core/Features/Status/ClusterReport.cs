@@ -5,7 +5,10 @@ namespace EtcdHa.Core.Features.Status;
 /// arguments. The JSON always has all these properties, in this order. <c>etcd-report.schema.json</c> describes them.</remarks>
 internal sealed record ClusterReport
 {
-    /// <summary>The minor version increases when keys are added. The major version increases when a key is removed or changes.</summary>
+    /// <summary>
+    /// The version of the report's JSON schema. The minor number increases when keys are added. The major number increases when a key is
+    /// removed or changed.
+    /// </summary>
     public const string CurrentVersion = "1.4";
 
     public string SchemaVersion { get; } = CurrentVersion;
@@ -41,7 +44,9 @@ internal sealed record ReportSummary
 
 internal sealed record ReportExpiry(DateTimeOffset NotAfter, int Days, string Certificate, string Member);
 
-/// <summary>Findings are sorted in this order, so the most severe value comes first.</summary>
+/// <summary>
+/// The severity of a finding in a report. The most severe value is declared first, because findings are sorted by this enum.
+/// </summary>
 internal enum ReportSeverity
 {
     Problem,

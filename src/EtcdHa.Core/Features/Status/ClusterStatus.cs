@@ -8,7 +8,8 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Evaluates the state and the problems of a cluster. Has no side effects.</summary>
 internal static class ClusterStatus
 {
-    // etcd sends a full snapshot to a member that lags more than this (server/etcdserver: DefaultSnapshotCatchUpEntries).
+    // The number of Raft entries by which a member may lag behind the leader. etcd sends a full snapshot to a member that lags further
+    // (server/etcdserver: DefaultSnapshotCatchUpEntries).
     private const ulong MaxLag = 5000;
     private const double QuotaWarningRatio = 0.8;
 
@@ -106,7 +107,8 @@ internal static class ClusterStatus
             : hasProblems ? EtcdClusterState.Degraded
             : EtcdClusterState.Ok;
 
-    // A member that times out but knows a leader indicates a slow host or workstation, not a lost quorum.
+    // Checks whether the quorum is lost. If a member times out but still reports a leader, the quorum does not count as lost: the host or
+    // the workstation is only slow.
     private static bool IsLost(EtcdQuorum quorum)
     {
         EtcdQuorumMember[] reached = Reached(quorum);
@@ -127,7 +129,7 @@ internal static class ClusterStatus
                 h.DbSize!.Value, h.DbSizeQuota ?? EtcdQuota.Of(topology, h.Member ?? topology.Members[0])))
             .MaxBy(db => (double)db!.Value.Size / db.Value.Quota);
 
-    // A restore changes the cluster ID, so backups from before the restore do not count.
+    // Returns the cluster ID, which selects the cluster's backups. A restore changes the ID, so backups from before a restore are ignored.
     private static string? IdOf(EtcdQuorum quorum) => quorum.ClusterId
         ?? (EtcdIds.AreKnown(quorum.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(quorum.Topology)) : null);
 

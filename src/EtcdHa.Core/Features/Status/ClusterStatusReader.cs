@@ -41,8 +41,8 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    // Adds the problems that would occur at a member's next start, judging by the manifest on its host. If the host was not inspected, the
-    // running etcd's command line is used instead.
+    // Adds to the quorum status the problems that each member would have at its next start. The problems are found in the member's manifest
+    // or, if its host was not inspected, in the command line of the running etcd.
     private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
     {
         Problems =
@@ -82,7 +82,8 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, queryLimit.Token);
         Task<DateTimeOffset?> ending = health.EarliestCertificateExpiryAsync(topology, queryLimit.Token);
 
-        // The backup and control plane checks get most of the time, because an unchecked host makes the cluster Degraded.
+        // Give the backup and control plane checks 80% of the status timeout. If a host cannot be checked in time, the cluster is reported
+        // as Degraded.
         TimeSpan hostTime = time * 0.8;
         using var hostLimit = new CancellationTokenSource(hostTime);
         Task<EtcdBackupSchedule?> saving = topology.BackupSchedule is null

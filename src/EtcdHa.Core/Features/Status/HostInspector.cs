@@ -11,7 +11,10 @@ namespace EtcdHa.Core.Features.Status;
 /// kubeadm guide lists. Changes nothing.</summary>
 internal static class HostInspector
 {
-    /// <summary>Needs two round trips; the second reads the image digest. Private keys stay on the host.</summary>
+    /// <summary>
+    /// Inspects a member's host for the report. This takes two queries; the second reads the digest of the etcd image. Private keys stay on
+    /// the host.
+    /// </summary>
     public static async Task<ReportedHost> ObserveAsync(
         HostSession session, MemberTarget target, ExpectedFiles expected, DateTimeOffset now, CancellationToken cancellationToken)
     {
@@ -22,7 +25,8 @@ internal static class HostInspector
         HostAnswer answer = await session.QueryAsync(
             [files, kubelet, new HostQuery("") { Steps = pod }, ReportQuery.Query, HostEtcd.ManifestQuery], cancellationToken);
 
-        // Bootstrap flags from the member's first start do not count as drift.
+        // Copy the bootstrap flags, such as --initial-cluster, from the host's manifest into the desired manifest. They date from the
+        // member's first start, and must not be reported as drift.
         string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
         pod = MemberSteps.StaticPod(target.Topology, target.Member, kept);
         return new ReportedHost(
@@ -35,10 +39,12 @@ internal static class HostInspector
             Certificates(target, expected, answer));
     }
 
-    // Leave the parent folders of the manifest and the drop-in out of the report, because they may have any owner and mode.
+    // Selects the paths that the report lists. The parent folders of the manifest and of the kubelet drop-in are left out, because they may
+    // have any owner and mode.
     private static bool IsOfMember(StepChange change) => change.Step is FileStep or DirectoryStep { Enforce: true };
 
-    // The desired content depends on the kubelet version. Without a supported kubelet, the unit is reported as invalid.
+    // Returns the report rows for the kubelet's files. Their desired content depends on the kubelet version. If the host has no supported
+    // kubelet, the kubelet's systemd unit is reported as invalid instead.
     private static IEnumerable<ReportFile> KubeletFiles(EtcdMember member, HostQuery<KubeletDecision> kubelet, HostAnswer answer)
     {
         try

@@ -27,7 +27,7 @@ internal static class ReportBuilder
             Backups = new(material.BackupSchedule, material.Backups.Where(b => b.ClusterId is { } id && id == ClusterId(material))),
             ControlPlane = [.. material.ControlPlane.Select(host => new ReportControlPlaneHost(host))],
 
-            // The summary is computed from the other properties.
+            // Summary is set below, because it is computed from the rest of the report.
             Summary = null!,
         };
         return report with { Summary = ReportSummarizer.Of(report, material) };

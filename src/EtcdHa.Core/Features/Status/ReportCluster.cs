@@ -24,6 +24,6 @@ internal sealed class ReportCluster(EtcdTopology topology)
     public double HealthCheckTimeoutSeconds { get; } = topology.HealthCheckTimeout.TotalSeconds;
     public IReadOnlyList<string> ExtraArguments { get; } = [.. topology.ExtraArgs.Select(ReportSecrets.Argument)];
 
-    // Only the names are included, because the values can be secret.
+    // The report lists only the names of the extra environment variables, because their values can be secret.
     public IReadOnlyList<string> ExtraEnvironment { get; } = [.. topology.ExtraEnvs.Select(e => e.Name)];
 }

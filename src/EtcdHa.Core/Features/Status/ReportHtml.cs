@@ -8,7 +8,7 @@ internal static class ReportHtml
 {
     private static readonly Markup Style = new(ReportResource.Read("report.css"));
 
-    /// <summary>The page, with LF line endings.</summary>
+    /// <summary>Returns the report as an HTML page, with LF line endings.</summary>
     public static string Write(ClusterReport report)
     {
         Markup[] sections =

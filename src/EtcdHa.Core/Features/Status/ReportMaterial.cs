@@ -21,6 +21,6 @@ internal sealed record ReportMaterial(
     /// <summary>Why no plan could be created. Null if there is a plan.</summary>
     public string? PendingProblem { get; init; }
 
-    /// <summary>The plan execution (such as an installation) that the report documents, if any.</summary>
+    /// <summary>The result of running a plan, such as an installation, to include in the report; null for none.</summary>
     public EtcdRun? Run { get; init; }
 }

@@ -19,7 +19,10 @@ internal static class ReportQuery
         printf 'about-runtime|%s\n' "$(answer crictl version | sed -n 's/^RuntimeVersion:[[:space:]]*//p' || :)"
         """;
 
-    /// <summary>The query. It does not include the image digest, which needs a second round trip.</summary>
+    /// <summary>
+    /// The query that collects a host's details for the report. The etcd image digest is not included, because reading it needs a second
+    /// query.
+    /// </summary>
     public static HostQuery<ReportHost> Query { get; } = new(Script, Read)
     {
         Steps = [new UnitStep(MemberSteps.KubeletUnit, [], "")],
@@ -43,7 +46,8 @@ internal static class ReportQuery
         };
     }
 
-    // crictl does not report which runtime it queried, so its version is used only if the host has one runtime.
+    // Returns the name and version of each container runtime. The version that crictl reported is used only if the host has a single
+    // runtime, because crictl does not say which runtime it queried.
     private static string[] Runtimes(IReadOnlyList<ObservedRuntime> found, string? crictlVersion)
         => [.. found.Select(r => $"{r.Runtime} {r.Version?.ToString() ?? (found.Count == 1 ? crictlVersion : null)}".TrimEnd())];
 

@@ -57,7 +57,7 @@ internal static class ReportSummarizer
 
         if (material.Run is { Outcome: not (EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged) } run)
         {
-            yield return new(ReportSeverity.Problem, null, $"the outcome of the run is {run.Outcome}: {run.Reason}");
+            yield return new(ReportSeverity.Problem, null, $"the outcome of running the plan is {run.Outcome}: {run.Reason}");
         }
 
         if (material.Pending is { IsEmpty: false } pending)

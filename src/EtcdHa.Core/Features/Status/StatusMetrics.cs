@@ -5,27 +5,31 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>The status of clusters in Prometheus' text format.</summary>
 internal static class StatusMetrics
 {
-    // An unknown value produces no sample.
+    // The Prometheus metrics of a cluster. A metric whose value is unknown (null) is left out of the output.
     private static readonly (string Name, string Help, Func<EtcdClusterStatus, double?> Value)[] All =
     [
         ("state", "0 Ok, 1 Degraded, 2 AtRisk, 3 Unknown, 4 NoQuorum.", s => (int)s.State),
         ("voters", "Number of voters.", s => s.Voters),
         ("healthy", "Number of healthy voters.", s => s.Healthy),
         ("fault_tolerance", "Number of voters that can fail without a loss of quorum.", s => s.FaultTolerance),
-        ("pending_members", "Added members that are not voters yet.", s => s.Quorum.IsMemberListKnown ? s.PendingMembers.Count : null),
+        ("pending_members", "Number of members that were added to the cluster but are not voters yet.",
+            s => s.Quorum.IsMemberListKnown ? s.PendingMembers.Count : null),
         ("alarms", "Number of active alarms.", s => StatusReport.Alarms(s)?.Count),
         ("advisories", "Number of advisories for the running etcd versions.", s => StatusReport.IfKnown(s, s.Advisories)?.Count),
-        ("db_size_bytes", "Size of the database that is nearest to its quota.", s => s.DbSize),
-        ("db_quota_bytes", "Quota of that database.", s => s.DbSizeQuota),
-        ("lag_entries", "Entries that the member furthest behind has not applied.", s => s.Lag),
-        ("certificate_end_timestamp_seconds", "Time of the first certificate expiry.", s => s.CertificateNotAfter?.ToUnixTimeSeconds()),
+        ("db_size_bytes", "Database size of the member that is closest to its quota.", s => s.DbSize),
+        ("db_quota_bytes", "Database quota of the member that is closest to its quota.", s => s.DbSizeQuota),
+        ("lag_entries", "Number of Raft log entries that the slowest member has not applied yet.", s => s.Lag),
+        ("certificate_end_timestamp_seconds", "Earliest expiration time of the cluster's certificates.",
+            s => s.CertificateNotAfter?.ToUnixTimeSeconds()),
         ("control_plane_checked", "1 if the certificates of all API servers were checked.", s => s.IsControlPlaneChecked ? 1 : 0),
         ("verified_backup_timestamp_seconds", "Time of the newest verified backup.", s => s.VerifiedBackup?.ToUnixTimeSeconds()),
-        ("checked_timestamp_seconds", "Time of the query.", s => s.Time.ToUnixTimeSeconds()),
+        ("checked_timestamp_seconds", "Time at which the cluster's status was queried.", s => s.Time.ToUnixTimeSeconds()),
     ];
 
-    /// <summary>Writes one sample per metric and cluster, because node_exporter rejects a file that has duplicates. If clusters at
-    /// different sites have the same name and address, the cluster in the worst state is written.</summary>
+    /// <summary>
+    /// Formats the status of clusters as Prometheus metrics. If two clusters have the same name and address, for example at different
+    /// sites, only the cluster in the worse state is written. node_exporter would reject a file with duplicate samples.
+    /// </summary>
     public static IEnumerable<string> Lines(IEnumerable<EtcdClusterStatus> clusters)
     {
         (string Labels, EtcdClusterStatus Cluster)[] worst =

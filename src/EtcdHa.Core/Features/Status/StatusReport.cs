@@ -25,7 +25,10 @@ internal static class StatusReport
     public static IReadOnlyList<string>? Alarms(EtcdClusterStatus cluster) => cluster.Alarms.Count > 0
         || cluster.Quorum.Members.Any(m => m is { ServingState: EtcdServingState.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
 
-    /// <summary>Returns the given list, or null if it is empty only because no member reported its status.</summary>
+    /// <summary>
+    /// Returns a list that was collected from the members' status, or null for "unknown" if the list is empty and no member reported its
+    /// status.
+    /// </summary>
     public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
         => cluster.Versions.Count > 0 || list.Count > 0 ? list : null;
 

@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Writes the status of one cluster for an operator. This is the default view of Get-EtcdCluster.</summary>
 internal static class StatusSummary
 {
-    /// <summary>The lines of the summary. Long lines are not wrapped.</summary>
+    /// <summary>Returns a cluster's status summary as lines of text. Long lines are not wrapped.</summary>
     public static IReadOnlyList<string> Of(EtcdClusterStatus cluster) =>
     [
         $"{cluster.Cluster}: {cluster.State}. {Quorum(cluster.Quorum)}",
@@ -74,7 +74,7 @@ internal static class StatusSummary
                 cluster.State == EtcdClusterState.NoQuorum ? "List the recovery options:" : "If quorum is lost, list the recovery options:",
                 "$topology | Get-EtcdRecoveryOption");
 
-            // The remaining commands need quorum.
+            // Suggest no further commands, because they all need a cluster with quorum.
             yield break;
         }
 

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Features.Uninstall;
 internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, KubeletOptions options)
 {
     /// <summary>
-    /// The certificates and keys from the kubeadm guide, relative to the certificates directory. A control plane's other certificates in
-    /// that directory are not removed.
+    /// The etcd certificate and key files that an uninstall removes, relative to the certificates directory. Other files in that directory,
+    /// such as a control plane's certificates, are kept.
     /// </summary>
     public static IReadOnlyList<string> CertificateFiles { get; } =
         [.. KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName).SelectMany(n => new[] { n + ".crt", n + ".key" })];

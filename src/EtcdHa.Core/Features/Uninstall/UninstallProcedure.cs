@@ -48,7 +48,8 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
                 Verify = token => QuorumGuard.WaitUntilSafeToStopAsync(state.Running, token),
             }.When(state.MustKeepQuorum),
 
-            // The timers are removed with the members. The topology must know their schedule, so that a restore installs them again.
+            // Uninstalling the members also removes their backup timers. Save the timers' schedule in the topology first, so that a later
+            // restore can install them again.
             new Phase("record-backup-schedule", "Record the schedule of the backup timers")
             {
                 Pending = Change.OnWorkstation("update the topology"),
@@ -96,7 +97,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
 
     private static EtcdPhaseChange[] ChangesOf(MemberState host) =>
     [
-        // Check the manifest too, because an etcd in a crash loop may be down at the moment of the observation.
+        // Also plan to stop etcd if only its manifest exists. A crash-looping etcd may have been down just when the host was inspected.
         .. Change.On(host.IsRunning || host.Found.Contains(host.Paths.Manifest) ? [host.Member] : [], "stop etcd"),
         .. Change.On(
             host.Member,

@@ -21,7 +21,8 @@ internal static class ClusterDowngrade
     private static readonly TimeSpan ConfirmationDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Enables or cancels the downgrade if necessary, and waits until the members report the new state. The caller holds the host locks.
+    /// Turns etcd's downgrade mode on or off if necessary, and waits until the members report the new mode. The caller must hold the hosts'
+    /// locks.
     /// </summary>
     /// <param name="target">The version to downgrade to, or null to cancel the downgrade.</param>
     /// <exception cref="EtcdClusterException"><c>DowngradeFailed</c>.</exception>
@@ -69,7 +70,8 @@ internal static class ClusterDowngrade
         }
     }
 
-    // A member that already runs the older version does not report a downgrade target.
+    // Checks whether a member reports the requested downgrade state. A member that already runs the older etcd version counts as done,
+    // although it reports no downgrade target.
     private static bool IsDone(EtcdEndpointHealth row, Version? target) => target is null
         ? row.DowngradeTarget is null
         : EtcdImage.MinorOf(row.Version) == target.Minor

@@ -13,8 +13,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>
-/// The checks before and after an etcd version change of a running cluster. The members themselves are changed by running one installation
-/// plan for each of the <see cref="Hops"/>.
+/// Runs the checks before and after an upgrade or downgrade of etcd. This class does not change the members. An upgrade has one or more
+/// stages (<see cref="Hops"/>), and a separate installation plan applies each stage.
 /// </summary>
 /// <param name="view">The current state of the cluster, including all hosts.</param>
 /// <param name="desired">The desired topology, from <see cref="UpgradePath.Desired"/>.</param>
@@ -23,7 +23,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
 
-    // How long to wait for the cluster version to follow the members' etcd version. The leader checks their versions every 4 s.
+    // How long to wait for etcd to update its cluster version after all members run the new etcd version. The leader checks the members'
+    // versions every 4 s.
     private static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(30);
 
     private readonly Version? _oldest = Oldest(view);
@@ -36,15 +37,18 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         Oldest(view) is null ? [] : UpgradePath.Hops(view.Quorum.Topology, desired, [.. Running(view).Select(m => m.Version)]);
 
     /// <summary>
-    /// Whether the operator allows converting the data for an older etcd minor version (-Downgrade). Only another upgrade can reverse that.
+    /// Whether the operator passed -Downgrade, which allows etcd to convert its data for an older etcd minor version. Only a later upgrade
+    /// can reverse the conversion.
     /// </summary>
     public bool MayDowngrade { get; init; }
 
-    /// <summary>Whether etcd must convert the data before a member can run the desired, older version.</summary>
+    /// <summary>
+    /// Whether the desired etcd minor version is older than the version of the stored data. If so, etcd must convert the data first.
+    /// </summary>
     public bool DowngradesData => VersionOf(desired)?.Minor < view.DataMinor;
 
     /// <summary>
-    /// Checks whether etcd must convert the data for an older etcd version before the members change to the given topology.
+    /// Checks whether etcd must convert its data for an older etcd version before the given stage of the downgrade starts.
     /// </summary>
     public bool DowngradesDataBefore(EtcdTopology hop) => DowngradesData && hop == Last;
 
@@ -68,8 +72,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
     /// <summary>
-    /// A member that is not healthy but may still be starting after an interrupted upgrade, or null. Its manifest has either the etcd
-    /// version that the upgrade installs next or the oldest running etcd version.
+    /// An unhealthy member that may still be starting after an interrupted upgrade; null if there is none. A member qualifies if its
+    /// manifest has the etcd version that the upgrade installs next, or the oldest etcd version that is running.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
@@ -90,22 +94,23 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         .Select(g => $"{string.Join(", ", g.Select(m => m.Member))}: {g.Key}"));
 
     /// <summary>
-    /// Checks whether this change of the etcd version is a downgrade. If so, undoing it means returning to the newest etcd version that any
-    /// member has.
+    /// Checks whether the requested change of the etcd version is a downgrade. Undoing a downgrade returns the cluster to the newest etcd
+    /// version that any member has.
     /// </summary>
     /// <param name="wasBegun">See <see cref="IsDowngrade"/>.</param>
     public bool IsDowngradeDirection(bool wasBegun)
         => DowngradesData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
 
-    /// <summary>Checks whether a downgrade is in progress.</summary>
-    /// <param name="wasBegun">Whether a downgrade was recorded as started. etcd does not track a patch downgrade, and forgets a minor
-    /// downgrade as soon as a downgraded member becomes the leader.</param>
+    /// <summary>Checks whether an etcd downgrade is in progress.</summary>
+    /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade. etcd's own status is not enough: etcd does not track a
+    /// downgrade to an older patch release. It also stops reporting a downgrade to an older minor version when a downgraded member becomes
+    /// the leader.</param>
     private static bool IsDowngrade(ClusterView view, bool wasBegun)
         => DowngradeMinor(view) is not null || (wasBegun && All(view).Distinct().Count() > 1);
 
     /// <summary>
-    /// Returns the topology to roll back to, with the version of the members that have not been changed yet. Returns null if no such member
-    /// is left.
+    /// Returns the topology that rolls back an unfinished upgrade or downgrade. That topology has the etcd version of the members that have
+    /// not been changed yet. Returns null if every member has been changed.
     /// </summary>
     /// <param name="wasDowngradeBegun">See <see cref="IsDowngrade"/>.</param>
     public static EtcdTopology? RollbackTarget(ClusterView view, bool wasDowngradeBegun)
@@ -161,9 +166,9 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
     public IEnumerable<EtcdUpgradeCheck> Evaluate()
     {
-        // Find unhealthy members that an interrupted upgrade left with an etcd version that does not start. They cause only a warning,
-        // because this upgrade replaces that version. An unhealthy member with the same etcd version as the others is down for another
-        // reason.
+        // An interrupted upgrade may have given a member an etcd version that does not start. Such a member causes only a warning, because
+        // this upgrade replaces its etcd version. An unhealthy member with the same etcd version as the other members gets no such
+        // exception.
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
@@ -188,7 +193,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         {
             yield return Row(
                 EtcdUpgradeCheckKind.UpgradePath,
-                _oldest is null ? "no member reports its version" : $"{desired.ImageTag} is not a version",
+                _oldest is null ? "no member reports its etcd version" : $"{desired.ImageTag} is not a version",
                 EtcdCheckSeverity.Error, "Specify a version, such as 3.5.30, and check the cluster with Test-EtcdClusterHealth.");
             yield break;
         }
@@ -198,7 +203,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             Running(view).Select(m => m.Version).Distinct().Count() > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
         yield return RollbackRemedy(version) is { } remedy
             ? Row(
-                EtcdUpgradeCheckKind.UpgradePath, $"all members run etcd {_oldest} or newer, and {version} cannot start with their data",
+                EtcdUpgradeCheckKind.UpgradePath,
+                $"all members run etcd {_oldest} or newer, and etcd {version} cannot start with their data",
                 EtcdCheckSeverity.Error, remedy)
             : Row(
                 EtcdUpgradeCheckKind.UpgradePath, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
@@ -211,9 +217,11 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             yield return Row(
                 EtcdUpgradeCheckKind.Rollback,
                 version.Minor == _oldest.Minor
-                    ? $"at any time, because every etcd {version.ToString(2)} can read the data: Update-EtcdCluster -EtcdVersion {_oldest}"
-                    : "Update-EtcdCluster -Undo, while a member still has the old version (see -HoldLast); afterwards "
-                        + (version.Minor >= EtcdUpgrade.FirstWithDowngrade ? "Update-EtcdCluster -Downgrade" : "only a snapshot restore"),
+                    ? $"you can roll back at any time with Update-EtcdCluster -EtcdVersion {_oldest}, "
+                        + $"because every etcd {version.ToString(2)} can read the data"
+                    : "Update-EtcdCluster -Undo can roll back while a member still has the old etcd version (see -HoldLast); "
+                        + "after that, a rollback needs "
+                        + (version.Minor >= EtcdUpgrade.FirstWithDowngrade ? "Update-EtcdCluster -Downgrade" : "a snapshot restore"),
                 EtcdCheckSeverity.Information);
         }
     }
@@ -254,7 +262,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static Version? Installed(ClusterView view, EtcdMember member)
         => view.Hosts.GetValueOrDefault(member.Name)?.Manifest is { } manifest ? RestartRule.VersionOf(manifest) : null;
 
-    // Includes the versions in the manifests, because an interrupted upgrade may have left a member that is not running.
+    // Returns the etcd versions that the members run, and the etcd versions in their manifests. The manifests count too, because an
+    // interrupted upgrade may have left a member that is not running.
     private static IEnumerable<Version> All(ClusterView view) => Running(view).Select(m => m.Version)
         .Concat(view.Quorum.Topology.Members.Select(m => Installed(view, m)).OfType<Version>());
 
@@ -271,7 +280,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .Select(m => (m.Member!, Version: m.Health?.Version is { } text ? EtcdImage.VersionOf(text) : null))
             .Where(m => m.Version is not null).Select(m => (m.Item1, m.Version!));
 
-    // Returns advice for a version that cannot start with the current data, or null if nothing blocks the change.
+    // Returns advice for the operator if the given etcd version is too old to start with the cluster's current data. Returns null if
+    // nothing blocks the change to that version.
     private string? RollbackRemedy(Version version)
     {
         if (!DowngradesData)
@@ -316,7 +326,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             string target = VersionOf(desired)!.ToString(2);
             rows.Add(await QueryAsync(EtcdUpgradeCheckKind.UpgradePath, VersionChange.ValidateDowngrade(target), _ => Row(
                 EtcdUpgradeCheckKind.Rollback,
-                $"Update-EtcdCluster -Undo, while a member is not yet at {target} (see -HoldLast); afterwards a new upgrade",
+                $"Update-EtcdCluster -Undo can roll back while a member does not run etcd {target} yet (see -HoldLast); "
+                    + "after that, a rollback needs a new upgrade",
                 EtcdCheckSeverity.Information)));
         }
 
@@ -361,7 +372,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static IEnumerable<EtcdNameValue> Arguments(EtcdTopology topology)
         => topology.ExtraArgs.Concat(topology.Members.SelectMany(m => m.ExtraArgs));
 
-    // Returns the images that a host still has to pull. A single empty string means that the host is unreachable.
+    // Returns the container images that a member's host still has to pull. If the host is unreachable, the result is one empty string.
     private async Task<string[]> MissingImagesAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
     {
         if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTime, cancellationToken) is not { } facts)

@@ -25,8 +25,9 @@ internal static partial class UpgradePath
         return WithTag(shaped, etcd is null ? EtcdImage.TagOf(shaped with { ImageTag = null }) : TagLike(now, etcd));
     }
 
+    /// <summary>Splits an upgrade into stages, and returns one topology for each stage.</summary>
     /// <param name="desired">The desired topology, from <see cref="Desired"/>.</param>
-    /// <param name="running">The versions that members run.</param>
+    /// <param name="running">The etcd versions that the members run.</param>
     /// <returns>At least one topology. The last one is the final state.</returns>
     public static IReadOnlyList<EtcdTopology> Hops(EtcdTopology now, EtcdTopology desired, params IReadOnlyList<Version> running)
     {
@@ -36,15 +37,15 @@ internal static partial class UpgradePath
             return [desired];
         }
 
-        // Change the etcd version first, and the Kubernetes version (the manifest format) last. If an etcd version needs the new manifest
-        // format, change the format in a separate stage just before that version. If members already run that etcd version, as in a
-        // rollback or a resumed upgrade, change both in one stage.
+        // The Kubernetes version determines the manifest format, and normally changes in the last stage of the upgrade. It changes earlier
+        // if an etcd version needs the new format: in a separate stage, just before that etcd version. No separate stage is used if a
+        // member already runs that etcd version, as in a rollback or a resumed upgrade.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // For an intermediate etcd minor version, use the newest patch that any member already runs, so that no member is downgraded on
-            // the way.
+            // When the upgrade passes through an etcd minor version, pick a patch release at least as new as any that a member runs.
+            // Otherwise, that member would be downgraded.
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {
@@ -76,8 +77,8 @@ internal static partial class UpgradePath
         });
     }
 
-    // Formats a version like the current tag. kubeadm's tags end with a build number, as in 3.5.30-0. Other registries may use a "v" prefix
-    // or no build number.
+    // Returns the image tag for an etcd version, in the same style as the topology's current tag. kubeadm's tags end with a build number,
+    // as in 3.5.30-0. Other registries may use a "v" prefix or no build number.
     private static string TagLike(EtcdTopology now, string etcd)
     {
         string tag = EtcdImage.TagOf(now);

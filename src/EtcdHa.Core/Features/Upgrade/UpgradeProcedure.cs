@@ -18,13 +18,14 @@ internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVer
     /// <summary>Whether to leave one member at its current version, so that a rollback stays possible.</summary>
     public bool HoldLast { get; init; }
 
-    /// <summary>Whether to allow a downgrade to the previous minor version.</summary>
+    /// <summary>Whether to allow a downgrade to the previous etcd minor version.</summary>
     public bool MayDowngrade { get; init; }
 }
 
+/// <summary>The observed state of the cluster, from which an upgrade is planned.</summary>
 /// <param name="Held">The member that stays on its current etcd version because of -HoldLast; null if none does.</param>
-/// <param name="FirstPlan">The installation plan for the first stage of the upgrade. Null if that plan cannot be computed yet, because
-/// etcd's downgrade mode must first be enabled or cancelled.</param>
+/// <param name="FirstPlan">The installation plan for the first etcd version on the upgrade path. Null if that plan cannot be computed yet,
+/// because etcd's downgrade mode must first be enabled or cancelled.</param>
 internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, EtcdMember? Held, EtcdPlan? FirstPlan)
 {
     /// <summary>Whether the cluster has the desired etcd version and no interrupted upgrade has left unfinished work.</summary>
@@ -75,17 +76,18 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             },
             InstallPhase.Preflight(Context, Install(state, upgrade.Hops[0]), anyData: false).When(state.FirstPlan is not { IsEmpty: true }),
 
-            // After a failure, delete the hosts' record of an unfinished upgrade if all members run the same etcd version. An upgrade that
-            // was refused or reverted has nothing to resume.
+            // If a phase fails and all members still run the same etcd version, delete the hosts' record that an upgrade is in progress. In
+            // that case the upgrade was refused or rolled back, so there is nothing to resume.
             .. change.Select(phase => phase with { OnFailure = EndRecordIfOneVersionAsync }),
-            new("finish", "Compare the members' data, if all have the same version")
+            new("finish", "Compare the members' data, if all members run the same etcd version")
             {
-                Pending = Change.On(Topology.Members, "delete the record of the upgrade, if all members have the same version"),
+                Pending = Change.On(Topology.Members, "delete the unfinished-upgrade record, if all members run the same etcd version"),
                 Apply = token => FinishAsync(state, token),
             },
         ]);
     }
 
+    /// <summary>Inspects the cluster, and determines the steps of the upgrade.</summary>
     /// <exception cref="EtcdClusterException"><c>UpgradeRefused</c>, <c>UpgradeRollbackUnavailable</c>.</exception>
     protected override async Task<UpgradeState> ObserveAsync(CancellationToken cancellationToken)
     {
@@ -101,8 +103,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
         Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
 
-        // For -HoldLast, leave the leader on its old etcd version, which saves a leadership transfer. Once the plan is confirmed, keep that
-        // choice even if the leader changes.
+        // -HoldLast leaves one member on its old etcd version. Choose the leader, which saves a leadership transfer. Once the plan is
+        // confirmed, keep the chosen member even if the leader changes.
         IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.MembersOnOtherVersion(view, upgrade.Last) : [];
         _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
         var state = new UpgradeState(upgrade, view, _held, null);
@@ -129,8 +131,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ClusterUpgrade upgrade = state.Upgrade;
         Version version = ClusterUpgrade.VersionOf(hop)!;
 
-        // Name the stage after its etcd version. If an earlier stage has the same etcd version, this stage only changes the manifest
-        // format, so name it after its Kubernetes version.
+        // Name this upgrade step after its etcd version. If an earlier step has the same etcd version, use the Kubernetes version as the
+        // name instead; such a step changes only the manifest format.
         string name = upgrade.Hops.First(h => ClusterUpgrade.VersionOf(h) == version) == hop ? $"{version}" : hop.KubernetesVersion;
         EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
         EtcdMember[] restarted =
@@ -139,7 +141,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         [
             SafetySnapshot.Phase($"snapshot/{name}", Context, token => SafetySnapshot.SaveAsync(Context, null, token))
                 .When(restarted.Length > 0),
-            new Phase("enable-downgrade", $"Have etcd convert the data for version {version.ToString(2)}")
+            new Phase("enable-downgrade", $"Enable the downgrade, so that etcd converts its data for version {version.ToString(2)}")
             {
                 Pending = Change.OnCluster($"enable the downgrade to {version.ToString(2)}"),
                 Apply = token => SetDowngradeAsync(version, token),
@@ -149,7 +151,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
                 Pending =
                 [
                     .. Change.OnWorkstation("update the topology"),
-                    .. Change.On(state.MembersOf(hop), $"if they differ, write {MemberSteps.KubeadmConfigPath} and the backup timer"),
+                    .. Change.On(state.MembersOf(hop), $"write {MemberSteps.KubeadmConfigPath} and the backup timer, unless up to date"),
                     .. Change.On(restarted, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(hop)}, and restart etcd"),
                 ],
                 Apply = token => UpgradeToAsync(state, hop, token),
@@ -157,8 +159,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ];
     }
 
-    // Returns the warning that -Undo stops working once the last member has restarted with the newer etcd minor version, or an empty string
-    // if that does not apply.
+    // Returns a warning if this upgrade step moves all members to a newer etcd minor version, because Update-EtcdCluster -Undo cannot roll
+    // that back. Otherwise returns an empty string.
     private static string RollbackNotice(UpgradeState state, EtcdTopology hop)
         => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop)
             ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK"
@@ -211,8 +213,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             && !s.Target.EndsWith("/kubeadmcfg.yaml", StringComparison.Ordinal)));
         if (others.Length > 0)
         {
-            const string Remedy = "Add the settings that the cluster was built with (caKeyHost, kubelet) to the topology, or run "
-                + "Install-EtcdCluster first, which shows these changes and asks for confirmation.";
+            const string Remedy = "Add the settings that the cluster was built with, such as caKeyHost or kubelet, to the topology. Or "
+                + "run Install-EtcdCluster first, which shows the other changes and asks for confirmation.";
             string finding = $"the hosts need changes other than the etcd version: {others}";
             throw new EtcdClusterException(EtcdError.UpgradeRefused, plan!.Topology, finding, Remedy) { Subject = plan };
         }
@@ -246,8 +248,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (target is not null)
         {
             Context.Events.Warning(
-                $"The cluster version is now {target.ToString(2)}. Update-EtcdCluster -Undo can cancel the downgrade until the last member "
-                + "is downgraded.");
+                $"The etcd cluster version is now {target.ToString(2)}. Until the last member is downgraded, you can cancel the downgrade "
+                + "with Update-EtcdCluster -Undo.");
         }
     }
 
@@ -262,7 +264,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         catch (EtcdHaException e) when (upgrade.DowngradesDataBefore(hop)
             && e.Id is EtcdError.UpgradeRefused or EtcdError.PlanBreaksQuorum)
         {
-            // The version change was refused before any member was changed, so cancel etcd's downgrade mode again.
+            // The downgrade was refused before any member was changed. Turn off etcd's downgrade mode, which an earlier step turned on.
             await SetDowngradeAsync(null, cancellationToken);
             Context.Events.Warning("The etcd downgrade was cancelled.");
             throw;
@@ -271,7 +273,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         if (isDone && !isHeld && !await ClusterUpgrade.WaitForClusterVersionAsync(Context.Etcd, hop, Context.Clock, cancellationToken))
         {
             Context.Events.Warning(
-                $"All members run the image {hop.ImageTag}, but the cluster version does not match yet. Run Get-EtcdCluster for details.");
+                $"All members run the etcd image {hop.ImageTag}, but the cluster version that etcd reports does not match that image yet. "
+                + "Run Get-EtcdCluster for details.");
             isDone = hop == upgrade.Hops[^1];
         }
 
@@ -281,11 +284,13 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.UpgradePaused, Context.Topology, versions) { Subject = hop };
         }
 
-        // Clear the staging folder's downgrade flag if a downgrade was undone and all members run the same etcd version again.
+        // Keep the staging folder's record of a downgrade only if this command downgrades the data or holds a member back (-HoldLast).
+        // Otherwise, all members run the same etcd version again, so clear the record.
         Context.Staging.IsDowngrading &= upgrade.DowngradesData || isHeld;
     }
 
-    // Returns false if a host failed. The failure has already been reported.
+    // Installs one intermediate or final version of the upgrade on the hosts. Returns false if a host failed; that failure has already been
+    // reported.
     private async Task<bool> InstallAsync(UpgradeState state, EtcdTopology hop, CancellationToken cancellationToken)
     {
         EtcdRun? run = await InstallPhase.RunAsync(
@@ -296,7 +301,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             return false;
         }
 
-        // Record the new version in the operator's topology file, unless the outcome is Failed, which here means that no host was changed.
+        // Record the new version in the operator's topology file. Skip this if the outcome is Failed, because that outcome means that no
+        // host was changed.
         if (run.Outcome != EtcdRunOutcome.Failed)
         {
             CaKeyPlacement.Record(run.Topology, run.StagingPath, Context.Events.Warning);

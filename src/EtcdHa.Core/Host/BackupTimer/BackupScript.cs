@@ -24,8 +24,8 @@ internal static class BackupScript
     // Holds "MEMBER-ID UNIX-TIME" of the leader's last backup. It is outside /registry, so Kubernetes does not see it.
     private const string RecordKey = "/etcdha/last-backup";
 
-    // The age, in backup intervals, after which the leader's backup counts as overdue. The margin covers the timer's random delay (a
-    // twelfth of the interval) and systemd's accuracy (a minute).
+    // The other hosts take a backup if the leader's last backup is older than this many backup intervals. The extra quarter interval allows
+    // for the timer's random delay (a twelfth of the interval) and systemd's timer accuracy (a minute).
     private const double MaxAgeInIntervals = 1.25;
 
     // The disk space, in bytes, that must stay free after a backup, because the database may still grow.

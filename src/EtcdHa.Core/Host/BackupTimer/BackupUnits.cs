@@ -19,7 +19,7 @@ internal static class BackupUnits
     private const string UnitDirectory = "/etc/systemd/system";
     private const string ScriptDirectory = "/var/lib/etcdha";
 
-    /// <summary>The files that are installed on a host. The backups are not included.</summary>
+    /// <summary>The paths of the backup timer, service and script on a host.</summary>
     public static IReadOnlyList<string> Paths { get; } = [TimerPath, $"{UnitDirectory}/{Service}", ScriptPath];
 
     /// <summary>The commands that reload the units, enable the timer at boot, and start it.</summary>
@@ -39,7 +39,9 @@ internal static class BackupUnits
     /// <summary>The command that takes a backup and waits for it. The result is in the host's status file.</summary>
     public const string Run = $"systemctl start -- {Service} || :\n";
 
-    /// <summary>The command that does <see cref="Run"/> only on the leader's host, and prints <c>ran|yes</c> there.</summary>
+    /// <summary>
+    /// The shell command that takes a backup and prints <c>ran|yes</c> if the host runs the leader. On other hosts, it does nothing.
+    /// </summary>
     public const string RunOnLeader = $"if /bin/sh {ScriptPath} {BackupScript.LeaderTest}; then\n{Run}echo 'ran|yes'\nfi\n";
 
     /// <summary>The command that starts a backup without waiting for it.</summary>

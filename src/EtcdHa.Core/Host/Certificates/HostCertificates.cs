@@ -44,7 +44,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         Path = "",
     };
 
-    /// <summary>Inspects a member's certificates at the paths in its etcd flags, or else at the paths in the kubeadm guide.</summary>
+    /// <summary>Inspects a member's certificates at the paths in its etcd flags, or else at kubeadm's default paths.</summary>
     public async Task<ObservedCertificates> OfMemberAsync(HostSession session, CancellationToken cancellationToken)
     {
         (EtcdTopology topology, EtcdMember member) = (place.Topology, place.Member!);
@@ -127,8 +127,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         return new(rows, string.Concat(files.Where(f => f.CaPath is null).Select(f => texts[f.Path])));
     }
 
-    /// <param name="publicHalf">The public key that the host reported; empty if the host has no openssl, null if there is no key to
-    /// check.</param>
+    /// <summary>Adds the findings about the certificate file and its private key file to a certificate's status.</summary>
+    /// <param name="publicHalf">The public key that the host derived from the private key file. Empty if the host has no openssl; null if
+    /// there is no private key to check.</param>
     private static EtcdCertificateStatus WithFiles(
         EtcdCertificateStatus row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, string? publicHalf)
     {

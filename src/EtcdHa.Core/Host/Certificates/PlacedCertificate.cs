@@ -38,7 +38,9 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     /// <summary>Checks whether two CA files have a certificate in common.</summary>
     public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();
 
-    /// <summary>Checks whether this host certificate is valid and was issued after the certificate in the staging folder.</summary>
+    /// <summary>
+    /// Checks whether this certificate, which was found on a host, is valid and newer than the certificate in the staging folder.
+    /// </summary>
     /// <param name="staged">The staging folder's certificate.</param>
     /// <param name="ca">The host's CA file.</param>
     /// <param name="validity">The validity period that the staged certificate was issued with.</param>
@@ -52,9 +54,9 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // kubeadm copies the CA's notBefore into every certificate, so with equal notBefore values the staged certificate's issue time must
-        // be estimated. Its file time is too late if the folder was copied, and notAfter minus the validity is too late if the validity was
-        // shortened since. Use the earlier estimate.
+        // Estimate when the staging folder's certificate was issued. Its notBefore may not tell, because kubeadm copies the CA's notBefore
+        // into every certificate. There are two estimates: the file time, and notAfter minus the validity period. The first is too late if
+        // the folder was copied, and the second if the validity period was shortened. So use the earlier of the two.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

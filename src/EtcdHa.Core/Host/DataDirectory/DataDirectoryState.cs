@@ -11,8 +11,9 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// <param name="WrittenAt">The last write time of the write-ahead log, by the host's clock; null if there is no log.</param>
 internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMember, WalMetadata? Metadata, DateTimeOffset? WrittenAt)
 {
-    // Only the first bytes of the newest write-ahead log files leave the host. The file names sort from oldest to newest. Several files are
-    // read, because a power failure can leave the newest one empty.
+    // Defines the shell function that inspects a data directory. It returns only the first bytes of the three newest write-ahead log files.
+    // Reading just the newest file is not enough, because a power failure can leave that file empty. The file names sort from oldest to
+    // newest.
     private static readonly string Function = MissingMount.Function + $$"""
         data_directory() {
             missing_mounts "$1" "$2"
@@ -35,17 +36,20 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         """.ReplaceLineEndings("\n");
 
     /// <summary>
-    /// The member list stored in the data, one line per entry, truncated after the peer URLs (etcd: membership.Member, as JSON):
-    /// <c>{"id":1,"peerURLs":["https://…"]</c>. Reading the list scans the database, so it is read only on a host without a manifest.
+    /// The member list from the member's database, with one JSON line per member (etcd: membership.Member). Each line is cut off after the
+    /// peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c>. The list is read only on a host without a manifest, because reading it scans the
+    /// whole database.
     /// </summary>
     public string Listed { get; init; } = "";
 
-    /// <summary>Checks whether the member list stored in the data has the data's member ID at this peer URL.</summary>
+    /// <summary>
+    /// Checks whether the member that owns this data directory has the given peer URL, according to the member list stored in its database.
+    /// </summary>
     public bool IsListedAt(string peerUrl) => Metadata is { } ids && Listed.Split('\n').Any(
         entry => entry.StartsWith(FormattableString.Invariant($"{{\"id\":{ids.MemberId},"), StringComparison.Ordinal)
             && entry.Contains($"\"{peerUrl}\"", StringComparison.Ordinal));
 
-    /// <summary>The file system for this directory that is not mounted; null when none is missing.</summary>
+    /// <summary>The file system that should hold this data directory but is not mounted. Null if no mount is missing.</summary>
     public MissingMount? MissingMount { get; init; }
 
     /// <param name="topology">The topology, which specifies the data directory.</param>

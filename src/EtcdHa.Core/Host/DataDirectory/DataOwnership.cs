@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
 {
     /// <summary>
-    /// Whether the data was identified by the member list that is stored in it. This is needed for a member that was added, repaired or
-    /// moved after the bootstrap, because its ID cannot be computed.
+    /// Whether the owner of the data was identified from the member list stored in the data, instead of from the member ID. The member ID
+    /// cannot be computed for a member that was added, repaired or moved after the cluster was bootstrapped.
     /// </summary>
     public bool IsListed { get; init; }
 
@@ -45,7 +45,8 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             : ids.MemberId == EtcdIds.MemberId(topology, member)
                 ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data{SharedIds(topology)}")
             : found.IsListedAt(member.PeerUrl(topology))
-                ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data, according to its member list") { IsListed = true }
+                ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data, according to the member list in the data")
+                    { IsListed = true }
             : new(EtcdDataOwner.ThisCluster, $"{holds}: the topology's cluster, but {WhichMember(topology, member, ids)}");
     }
 
@@ -58,8 +59,8 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             ? " (the data is from a cluster with the same members and etcd's default initial-cluster-token)"
             : "";
 
-    // Returns a caveat if the IDs are not unique. The kubeadm guide sets no initial-cluster-token, so all clusters that are built that way
-    // on the same addresses have the same IDs.
+    // Returns a warning text if another cluster could have the same member and cluster IDs. The kubeadm HA etcd guide sets no
+    // initial-cluster-token, so all clusters that are built by that guide on the same addresses have the same IDs.
     private static string SharedIds(EtcdTopology topology) => EtcdIds.AreUnique(topology)
         ? ""
         : "; without a unique initial-cluster-token, an older cluster on the same addresses would have the same IDs";
@@ -67,6 +68,6 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
     private static string WhichMember(EtcdTopology topology, EtcdMember member, WalMetadata ids)
         => topology.Members.FirstOrDefault(m => EtcdIds.MemberId(topology, m) == ids.MemberId) is { } other
             ? $"the data of {other.Name}, not of {member.Name}"
-            : $"not {member.Name}'s bootstrap ID, {EtcdIds.Hex(EtcdIds.MemberId(topology, member))}: "
+            : $"not the ID that {member.Name} got at bootstrap, {EtcdIds.Hex(EtcdIds.MemberId(topology, member))}: "
                 + "the member was added later, or had a different peer URL";
 }

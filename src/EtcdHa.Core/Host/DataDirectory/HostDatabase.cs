@@ -32,7 +32,8 @@ internal static class HostDatabase
 
     private sealed class Pages(RemoteFile file, CancellationToken cancellationToken) : Stream
     {
-        // The first chunk is large enough to cover every offset at which bbolt's second page can begin.
+        // The number of bytes to fetch from the host at a time. With this size, the first read reaches bbolt's second meta page for every
+        // page size.
         private const int ChunkLength = 128 << 10;
 
         private (long Start, ReadOnlyMemory<byte> Bytes) _piece = (-1, default);

@@ -18,7 +18,7 @@ internal sealed record MissingMount(string MountPoint, string Source)
     public static MissingMount? Read(RemoteAnswer answer)
         => answer.Rows("not-mounted", 2).Select(row => new MissingMount(row[0], row[1])).FirstOrDefault();
 
-    /// <summary>Returns the error for a command that would use or replace the data.</summary>
+    /// <summary>Returns the error that refuses a command because the file system for the member's data is not mounted.</summary>
     public EtcdHostException Refusal(string hostName, EtcdMember member)
         => new(EtcdError.DataDirectoryNotMounted, hostName, Source, MountPoint) { Subject = member };
 }

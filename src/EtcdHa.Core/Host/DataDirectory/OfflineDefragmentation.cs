@@ -10,14 +10,15 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// </summary>
 internal static class OfflineDefragmentation
 {
-    /// <summary>The exit code if the image has no defragmentation tool that runs on the host.</summary>
+    /// <summary>The script's exit code if neither etcdutl nor etcdctl from the etcd image can defragment on the host.</summary>
     public const int NoTool = 76;
 
-    /// <summary>The timeout, sized for etcd's recommended maximum database size of 8 GiB.</summary>
+    /// <summary>The timeout of an offline defragmentation. It allows for etcd's recommended maximum database size of 8 GiB.</summary>
     public static readonly TimeSpan Time = TimeSpan.FromMinutes(30);
 
     /// <summary>
-    /// Returns a script that copies and opens the tool before etcd stops. The copy is unlinked immediately, so nothing stays on the host.
+    /// Returns a script that copies etcdutl or etcdctl out of the running etcd container. The script opens the copy and then unlinks it, so
+    /// the tool stays usable after etcd stops and no file remains on the host.
     /// </summary>
     /// <param name="processId">The process ID of the running etcd.</param>
     public static string Prepare(int processId) => string.Create(CultureInfo.InvariantCulture, $$"""
@@ -34,8 +35,8 @@ internal static class OfflineDefragmentation
         """).ReplaceLineEndings("\n");
 
     /// <summary>
-    /// Returns a script that defragments after <see cref="MoveAsideScript.Stop"/>. The manifest is put back even on failure, and the
-    /// database keeps its owner.
+    /// Returns a script that defragments the database after <see cref="MoveAsideScript.Stop"/> has stopped etcd by moving its manifest
+    /// away. The script puts the manifest back even if it fails. The database file keeps its owner.
     /// </summary>
     public static string Run(string data) => $$"""
         back_at_end

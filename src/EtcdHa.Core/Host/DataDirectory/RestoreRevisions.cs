@@ -10,8 +10,8 @@ internal sealed record RestoreRevisions(long NewestKnown, long First)
 {
     private const long PerSecond = 100_000;
 
-    // The number of revisions to skip if the data's revision is already higher than the one derived from the clock. It exceeds what any
-    // cluster can have written since the snapshot.
+    // A restored cluster normally starts at a revision that is derived from the clock. If the restored data already has a higher revision,
+    // the restore skips this many revisions instead. No cluster can have written that many since the snapshot.
     private const long FallbackBump = 1_000_000_000;
 
     private static readonly DateTimeOffset Epoch = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -24,7 +24,8 @@ internal static class StaleData
     {
         EtcdStaleData how = target.Settings.StaleData;
 
-        // If a manifest exists, the data is assumed to be that member's. The health and drift checks report any mismatch.
+        // If the host already has an etcd manifest, assume that the data directory belongs to that manifest's member. If the assumption is
+        // wrong, the health and drift checks report the mismatch.
         DataDirectoryState state = answer.Of(DataDirectoryState.Query(target.Topology, target.Member));
         if (!state.HasMember || answer.State.Paths[MemberSteps.ManifestPath].Kind != PathKind.Absent)
         {
@@ -44,7 +45,9 @@ internal static class StaleData
             };
     }
 
-    /// <summary>Moves the data aside if the changes include that move.</summary>
+    /// <summary>
+    /// Renames the member's existing data directory if <paramref name="changes"/> contains a <see cref="MoveAsideStep"/> that requires it.
+    /// </summary>
     /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: an etcd process is using the data; nothing was moved.</exception>
     public static async Task MoveAsync(
         HostSession session, IReadOnlyList<StepChange> changes, StepTools tools, CancellationToken cancellationToken)

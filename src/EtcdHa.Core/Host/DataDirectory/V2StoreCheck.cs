@@ -10,10 +10,12 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// </summary>
 internal static class V2StoreCheck
 {
-    /// <summary>The exit code if v2 data was found. The old manifest has been put back.</summary>
+    /// <summary>
+    /// The script's exit code if the member has etcd v2 data. In that case, the script has restored the member's old manifest.
+    /// </summary>
     public const int HasContent = 75;
 
-    /// <summary>The timeout of the check, which reads the write-ahead log.</summary>
+    /// <summary>The timeout of <c>etcdutl check v2store</c>, which reads the member's write-ahead log.</summary>
     public static readonly TimeSpan Time = TimeSpan.FromMinutes(5);
 
     private const string Program = "run etcdutl check v2store";
@@ -23,10 +25,10 @@ internal static class V2StoreCheck
     public static string Find(string runner) => $"{runner}{Program} --help > /dev/null\n";
 
     /// <summary>
-    /// Returns a script that runs the check after <see cref="MoveAsideScript.Stop"/>, and installs the new manifest unless v2 data was
-    /// found. Prints <c>check-failed|why</c> if etcdutl fails for another reason.
+    /// Returns a script that checks for etcd v2 data after <see cref="MoveAsideScript.Stop"/> has stopped etcd. The script installs the new
+    /// manifest unless it finds v2 data. If etcdutl fails for another reason, the script prints <c>check-failed|why</c>.
     /// </summary>
-    /// <param name="data">The data directory, which the runner mounts at <c>/restore</c>.</param>
+    /// <param name="data">The data directory, which is mounted at <c>/restore</c> in the etcdutl container.</param>
     /// <param name="log">The write-ahead log directory. If etcdutl cannot find the log, it reports no v2 data.</param>
     public static string Run(string runner, string manifest, string data, string log) => "back_at_end\n" + runner + string.Create(
         CultureInfo.InvariantCulture, $$"""

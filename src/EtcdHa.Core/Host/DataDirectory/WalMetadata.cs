@@ -13,7 +13,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
 {
     /// <summary>
-    /// The number of bytes to read from the start of a file. The metadata is within the first two frames, of about 30 bytes each.
+    /// The number of bytes to read from the start of a write-ahead log file. The member ID and cluster ID are in the first two records,
+    /// which have about 30 bytes each.
     /// </summary>
     public const int HeadLength = 256;
 
@@ -27,7 +28,8 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         uint crc = 0;
         while (head.Length >= LengthFieldSize)
         {
-            // The low 7 bytes are the length. If the sign bit is set, the top byte holds the number of padding bytes.
+            // Each write-ahead log record starts with an 8-byte field. The low 7 bytes hold the record's length. If the sign bit is set,
+            // the top byte holds the number of padding bytes.
             ulong field = BinaryPrimitives.ReadUInt64LittleEndian(head);
             ulong length = field & 0x00FF_FFFF_FFFF_FFFF;
             ulong padding = (long)field < 0 ? (field >> 56) & 7 : 0;
@@ -72,7 +74,8 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         return ~crc;
     }
 
-    // Parses both Record and Metadata. Each has two numeric fields, and Record also has a bytes field. Any other field is invalid.
+    // Parses either of two protobuf messages in etcd's write-ahead log: Record or Metadata. Both have two numeric fields, and Record also
+    // has a bytes field. A message with any other field is invalid.
     private static (ulong? First, ulong? Second, byte[] Data)? ReadMessage(ReadOnlySpan<byte> bytes)
     {
         using var input = new CodedInputStream(bytes.ToArray());

@@ -10,17 +10,17 @@ internal enum FileFindingKind
     Owner,
     Mode,
 
-    /// <summary>The kubeadm configuration has different content.</summary>
+    /// <summary>The kubeadm configuration file on the host differs from the desired content.</summary>
     Content,
 
-    /// <summary>The CA differs from the CA in the staging folder.</summary>
+    /// <summary>The CA certificate on the host differs from the CA certificate in the staging folder.</summary>
     Ca,
     Certificate,
 
-    /// <summary>The key does not match its certificate, or could not be compared with it.</summary>
+    /// <summary>A private key on the host does not match its certificate, or could not be compared with that certificate.</summary>
     Key,
 
-    /// <summary>The file should not exist. No step replaces or removes it.</summary>
+    /// <summary>The host has a file that should not exist. EtcdHa does not replace or remove that file.</summary>
     Unexpected,
 }
 

@@ -65,8 +65,8 @@ internal static class HostPlacement
         return [.. files];
     }
 
-    // Set the names and the traps before creating the directories. SIGPIPE is trapped too, because writing to a closed connection would
-    // otherwise kill the shell before it cleans up.
+    // Returns the script lines that create the temporary directories. The cleanup traps are set first, so that no directory is left behind.
+    // SIGPIPE is trapped too, because a write to a closed connection would otherwise kill the shell before the cleanup.
     private static IEnumerable<string> MakeStages(StagedChange[] files, string id)
     {
         StagedChange[] stages = [.. files.DistinctBy(f => f.Stage)];
@@ -80,8 +80,8 @@ internal static class HostPlacement
         ];
     }
 
-    // Handle many files with one process where possible, because starting processes takes most of the time. Files are verified one by one
-    // only if the combined checksums do not match.
+    // Returns the script lines that write and verify the temporary files. Starting processes takes most of the time, so one sha256sum call
+    // checks all files. The files are checked one by one only if that call finds a mismatch.
     private static IEnumerable<string> StageAll(StagedChange[] files) => files.Length == 0 ? [] :
     [
         .. files.Select(f => Line($"stage {f.Word}", f.Change.Path)),

@@ -15,7 +15,7 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
         echo 'folder|'
         """;
 
-    /// <summary>The query for the folder's contents. The result is null if the host does not report them.</summary>
+    /// <summary>The query that lists the static pod folder of a host. Its result is null if the host does not report the folder.</summary>
     public static HostQuery<ManifestFolder?> Query { get; } = new(
         Script, answer => answer.Value("folder") is null ? null : new(answer.Values("foreign"), answer.Values("foreign-etcd")));
 }

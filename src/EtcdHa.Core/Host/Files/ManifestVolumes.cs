@@ -4,17 +4,19 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>What the volumes of a member's manifest contain on its host. Paths are host paths.</summary>
-/// <param name="Same">Directories that are the topology's data directory, possibly under another name.</param>
+/// <summary>Describes the host directories and files that a member's manifest mounts as volumes. All paths are host paths.</summary>
+/// <param name="Same">The mounted directories that are the same directory as the topology's data directory, even if the path
+/// differs.</param>
 /// <param name="Empty">Directories without a write-ahead log.</param>
 /// <param name="ConfigLines">The relevant lines of etcd's configuration file, by file path.</param>
 internal sealed record ManifestVolumes(IReadOnlyList<string> Same, IReadOnlyList<string> Empty, ILookup<string, string> ConfigLines)
 {
-    // The script reports on every host path that etcd's data directory or configuration file could map to, and PodVolumes picks the correct
-    // path afterwards. A shell cannot parse the manifest's YAML itself, and a second round trip would slow down every poll.
+    // A shell cannot parse the manifest's YAML, so the script reports on every host path that could be etcd's data directory or
+    // configuration file. PodVolumes then picks the correct path on the workstation. This avoids a second round trip, which would slow down
+    // every poll.
     private static string Function => EtcdProcess.FileFunctions + ShellScript.Load("manifest-volumes.sh");
 
-    /// <summary>The value for a host whose volumes are unknown.</summary>
+    /// <summary>An empty instance, for a host whose manifest volumes are unknown.</summary>
     public static ManifestVolumes None { get; } = Read(new RemoteAnswer("", ""));
 
     public static HostQuery<ManifestVolumes> Query(EtcdTopology topology) => new(

@@ -5,8 +5,8 @@ using EtcdHa.Core.Documents.Steps;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// Checks a host against the kubeadm guide's file lists: every file must exist and be valid, and no other file may exist. Private keys stay
-/// on the host.
+/// Checks a host against the kubeadm HA etcd guide's file lists: every file must exist and be valid, and no other file may exist. Private
+/// keys stay on the host.
 /// </summary>
 internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
 {
@@ -17,7 +17,7 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     private readonly IReadOnlyList<string> _names = KubeadmCertificates.FilesOf(expected.IncludesCaKey);
 
     /// <summary>
-    /// Returns a query with one result per file: the expected files in the kubeadm guide's order, then the unexpected files.
+    /// Returns a query with one result per file: the expected files in the kubeadm HA etcd guide's order, then the unexpected files.
     /// </summary>
     public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
     {

@@ -27,11 +27,18 @@ internal sealed class MemberFilesInspection(
     /// <summary>The marker for a private key whose public key cannot be derived.</summary>
     internal const string Unreadable = "unreadable";
 
-    /// <summary>All paths except directories in the certificates directory (following links) and in the SSH user's <c>~/pki</c>.</summary>
+    /// <summary>
+    /// The paths of all files found in the certificates directory and in the SSH user's <c>~/pki</c>. Directories are not listed. Symbolic
+    /// links are followed only in the certificates directory.
+    /// </summary>
     public IReadOnlyList<string> Found => found;
 
-    // The query also lists ~/pki, where copying files as in the kubeadm guide can leave private keys. Links there are not followed.
-    /// <param name="known">Keys whose public key is already known. The host skips openssl for a file with the same checksum.</param>
+    /// <summary>
+    /// Returns a query that inspects a host's certificates directory. The query also lists ~/pki, because the manual copy steps of the
+    /// kubeadm HA etcd guide can leave private keys there. Symbolic links in ~/pki are not followed.
+    /// </summary>
+    /// <param name="known">The private keys whose public key is already known. If a key file on the host has the same checksum as one of
+    /// these keys, the host does not run openssl for that file.</param>
     public static HostQuery<MemberFilesInspection> Query(
         string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)
     {

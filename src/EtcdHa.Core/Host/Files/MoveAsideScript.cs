@@ -29,18 +29,20 @@ internal static class MoveAsideScript
         """;
 
     /// <summary>
-    /// The command that moves an outdated stopped manifest aside, before the active manifest is moved to that path. Requires
-    /// <see cref="Functions"/>.
+    /// The shell command that renames a leftover etcd.yaml.stopped file with a timestamp, so that the active manifest can be moved to that
+    /// path. Requires <see cref="Functions"/>.
     /// </summary>
     public static string ArchiveStoppedManifest { get; }
         = $"aside {PosixShell.Quote(MemberSteps.StoppedManifestPath)} {PosixShell.Quote(MemberSteps.StoppedManifestPath)}.$stamp\n";
 
-    /// <summary>
-    /// The shell functions for data directories. <c>data_aside DIRECTORY LOG</c> moves the member folder into a new directory next to the
-    /// data directory, or renames it inside the data directory if that is a mount point or a link. The data directory itself stays. Data
-    /// counts as in use while etcd, in any container, holds its lock (flock) on the database; another user's process named etcd does not
-    /// count. <c>runs PID:START …</c> checks whether any of the given processes is still running.
-    /// </summary>
+    /// <summary>The shell functions that move etcd's data aside and check for running processes.</summary>
+    /// <remarks>
+    /// <para><c>data_aside DIRECTORY LOG</c> moves etcd's "member" folder into a new directory next to the data directory. If the data
+    /// directory is a mount point or a link, the folder is renamed inside it instead. The data directory itself is never moved.</para>
+    /// <para>The data counts as in use while any etcd holds the lock (flock) on the database. Another user's process that is merely named
+    /// etcd does not count.</para>
+    /// <para><c>runs PID:START …</c> checks whether any of the given processes is still running.</para>
+    /// </remarks>
     public const string Functions = Aside + """
         stamp=$(date -u +%Y%m%dT%H%M%SZ)
         is_mount() { cut -d' ' -f5 /proc/self/mountinfo | grep -Fxq -e "$(cd -- "$1" && pwd -P)"; }
@@ -72,9 +74,9 @@ internal static class MoveAsideScript
         """;
 
     /// <summary>
-    /// Returns a script that moves a manifest out of the static pod folder, and waits until the given etcd processes and any other process
-    /// that uses the data have exited. If etcd does not exit, the manifest is put back, so that no etcd runs unmanaged by the kubelet. The
-    /// shell function <c>back</c> puts the manifest back, and so does an early exit of the script.
+    /// Returns a script that stops etcd by moving its manifest out of the static pod folder. The script waits until the given etcd
+    /// processes, and any other process that uses etcd's data, have exited. If etcd does not exit, or if the script ends early, the
+    /// manifest is put back, so that the kubelet keeps managing etcd. The shell function <c>back</c> also puts the manifest back.
     /// </summary>
     /// <param name="wait">How long to wait for the processes to exit.</param>
     /// <param name="isForGood">Whether to also wait until no etcd has been running for 3 s. A crash-looping etcd is often not running, and

@@ -69,7 +69,8 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
         {
             ReadOnlyMemory<byte> piece = await ReadAsync(offset, ChunkLength, cancellationToken);
 
-            // Avoid the `input` function: a shell reads lines byte by byte, which is slower than the transfer itself.
+            // Read the uploaded data with head instead of the remote shell's `input` function. That function reads byte by byte, which is
+            // slower than the network transfer.
             string append = string.Create(CultureInfo.InvariantCulture, $"""
                 truncate -s {offset} -- {path}
                 head -c {RemoteShellProtocol.EncodedLength(piece.Length)} <&3 | base64 -d >> {path}

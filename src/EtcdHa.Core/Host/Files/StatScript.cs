@@ -55,9 +55,9 @@ internal static class StatScript
     // UnitFunction prints this character in place of the NUL between arguments.
     private const char ArgumentSeparator = '\x1f';
 
-    // The script starts three processes for any number of paths, because starting processes takes most of the time. A directory name gets
-    // the suffix "/.", so that a link to a directory is followed. sha256sum starts a line with a backslash if the file name contains one.
-    // Its output stays in $sums for later queries.
+    // The shell function that inspects paths. It starts only three processes for any number of paths, because starting processes is slow.
+    // It appends "/." to a directory name, so that a link to a directory is followed. The output of sha256sum stays in $sums for later
+    // queries. In that output, a line starts with a backslash if its file name contains one.
     private static string PathFunction => ShellScript.Load("stat.sh");
 
     /// <param name="paths">The paths, each absolute or <c>~/…</c>.</param>

@@ -29,7 +29,7 @@ internal static class ImagePuller
         }
         catch (EtcdTimeoutException)
         {
-            // If the tool hangs, report the digest as unknown. Nothing else depends on the digest.
+            // If the container tool hangs, report the image digest as unknown instead of failing. The digest is only informational.
             return null;
         }
     }
@@ -115,8 +115,8 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Returns the runtime's sandbox (pause) image; null if it is unknown. With Docker Engine the kubelet chooses the image, and its
-    /// default is the one in kubeadm's image list.
+    /// Returns the container runtime's sandbox (pause) image; null if it is unknown. Docker Engine leaves the choice to the kubelet, so for
+    /// Docker the result is the pause image in kubeadm's image list.
     /// </summary>
     public static string? SandboxImage(ObservedRuntime runtime, EtcdTopology topology) => runtime.SandboxImage
         ?? (runtime.Runtime == EtcdContainerRuntime.Docker
@@ -157,9 +157,9 @@ internal static class ImagePuller
                 + " Install crictl on the host to pull with all of containerd's settings.";
     }
 
-    // ctr accepts only one hosts directory, so choose the one that containerd would use: the first directory in config_path that has a
-    // folder for the registry (port written as :5000 or _5000_) or a folder named _default (containerd: remotes/docker/config,
-    // HostDirFromRoot).
+    // Chooses the directory of registry host settings to pass to ctr, which accepts only one. As in containerd (remotes/docker/config,
+    // HostDirFromRoot), it is the first directory in config_path that has a folder for the registry or a folder named _default. In a folder
+    // name, the registry's port can be written as :5000 or _5000_.
     private static string HostsScript(string? configPath, string registry)
     {
         string[] names = [registry, registry.Replace(':', '_') + "_", "_default"];

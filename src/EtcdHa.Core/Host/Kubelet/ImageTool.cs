@@ -11,7 +11,9 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <c>/restore</c>; null if the tool can only run pods.</param>
 internal sealed partial record ImageTool(string Name, string Inspect, string Pull, string? Run)
 {
-    /// <summary>The command that prints the result of <see cref="QueryScript"/> as one line: <c>image|…</c>.</summary>
+    /// <summary>
+    /// The shell command that prints the image details from <see cref="QueryScript"/> as one line that starts with <c>image|</c>.
+    /// </summary>
     public const string PrintFound = """
         printf 'image|%s\n' "$(printf '%s' "$found" | tr '\n' ' ')"
 
@@ -48,7 +50,8 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     }
 
     /// <summary>
-    /// Returns a script that sets <c>$image</c>, and sets <c>$found</c> to the image's details, or to empty if the image is absent.
+    /// Returns a script that inspects a container image. The script stores the image name in <c>$image</c> and the image's details in
+    /// <c>$found</c>, which is empty if the host lacks the image.
     /// </summary>
     public string QueryScript(string image) => $$"""
         image={{PosixShell.Quote(image)}}

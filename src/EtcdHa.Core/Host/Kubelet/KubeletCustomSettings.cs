@@ -20,7 +20,9 @@ internal static class KubeletCustomSettings
 
     public static string QueryScript(KubeletOptions options) => $"set -- {PosixShell.Join(Paths(options))}\n{Script}";
 
-    /// <summary>Marks the replaced files that have custom settings, so that a backup is kept. Does not change the host.</summary>
+    /// <summary>
+    /// Returns the given changes, with a backup added for each kubelet file whose custom settings would be lost. Does not change the host.
+    /// </summary>
     /// <param name="warnings">Receives warnings that name the lost settings.</param>
     public static IReadOnlyList<StepChange> Keep(
         IReadOnlyList<StepChange> changes, HostAnswer answer, KubeletOptions options, KubeletSettings settings,
@@ -40,15 +42,16 @@ internal static class KubeletCustomSettings
                 return change;
             }
 
-            // The configuration file from the kubeadm guide stays in place, but the kubelet no longer reads it.
+            // The old drop-in may point to the kubelet configuration file from the kubeadm HA etcd guide. That file stays on the host, but
+            // the kubelet stops reading it, so warn about its settings.
             string guidePath = KubeletOptions.GuideConfigPath;
             if (change.Path == options.DropInPath && guidePath != options.ConfigPath && old.Contains(guidePath, StringComparison.Ordinal))
             {
                 WarnIfDropped(guidePath, texts[guidePath], "no drop-in refers to this file any more");
             }
 
-            // Name the backup after its checksum, so that a retry reuses the backup and different content never overwrites it. systemd
-            // ignores the backup, because its name does not end in .conf.
+            // Put the old file's checksum in the name of its backup. A retry then reuses the same backup, and other content never
+            // overwrites it. systemd ignores the backup, because its name does not end in .conf.
             string kept = $"{change.Path}.{answer.State.Paths[change.Path].Sha256[..8]}";
             return WarnIfDropped(change.Path, old, $"the old file is kept as {kept}")
                 ? change with { BackupPath = kept, Reason = $"{change.Reason}; the old file is kept as {kept}" }

@@ -7,14 +7,14 @@ namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>The desired kubelet settings for a host, and the changes that apply them.</summary>
 /// <param name="Version">The version from <c>kubelet --version</c>; null if unknown.</param>
-/// <param name="Changes">One change per step, including unchanged steps.</param>
+/// <param name="Changes">One entry for each kubelet file, directory or systemd unit, including those that need no change.</param>
 internal sealed record KubeletDecision(KubeletSettings Settings, string? Version, UnitState Unit, IReadOnlyList<StepChange> Changes);
 
 /// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
 internal static class KubeletInstaller
 {
-    // Placeholder settings for inspecting a host before its kubelet version is known. They cover the files of every kubelet configuration
-    // format.
+    // Placeholder settings for inspecting a host before its kubelet version is known. With these settings, the inspection covers every file
+    // that any kubelet version needs.
     private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
 
     /// <summary>

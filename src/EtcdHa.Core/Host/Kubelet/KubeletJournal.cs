@@ -24,7 +24,7 @@ internal static partial class KubeletJournal
         return header.Success ? (header.Groups[1].Value, line[header.Length..]) : ("", line);
     }
 
-    // Lmmdd hh:mm:ss.uuuuuu threadid file:line] text (k8s.io/klog).
+    // Matches the header of a kubelet log line. The format is "Lmmdd hh:mm:ss.uuuuuu threadid file:line] text" (k8s.io/klog).
     [GeneratedRegex(@"^([IWEF])\d{4} [\d:.]+\s+\d+ [^\]]+\] ")]
     private static partial Regex KlogHeader();
 }

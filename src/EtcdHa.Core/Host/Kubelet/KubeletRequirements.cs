@@ -8,7 +8,10 @@ internal static partial class KubeletRequirements
 {
     private const int LongestPodName = 253;
 
-    /// <summary>Returns the unmet requirements, each with its preflight check and the error that an install step would throw.</summary>
+    /// <summary>
+    /// Returns the kubelet's requirements that a host does not meet. Each entry names the related preflight check and the error that an
+    /// installation would throw.
+    /// </summary>
     public static IEnumerable<(EtcdHostCheckKind Check, EtcdHostException Error)> Unmet(
         MemberTarget target, KubeletOptions options, KubeletFacts facts)
     {

@@ -23,7 +23,8 @@ internal static class UnitRestart
 
         """;
 
-    // If the healthz port was already open before the restart, it may belong to another program, so the port alone is not enough.
+    // The script that restarts the kubelet. If the kubelet's healthz port was already open before the restart, another program may own the
+    // port. In that case, an open port does not show that the kubelet has started.
     private const string Restart = """
         since=$(date +%s) wait_for=port
         [ "$later" = 1 ] && ! listening || wait_for=start
@@ -42,7 +43,8 @@ internal static class UnitRestart
         => $"name={PosixShell.Quote(unit)} enabled={(isEnabled ? 1 : 0)} later={(isVerifiedLater ? 1 : 0)}\n" + Listening + Restart;
 
     /// <summary>
-    /// Returns the script that waits for the kubelet. It is read-only, so other changes to the host can run at the same time.
+    /// Returns a script that waits for the kubelet to start. The script changes nothing, so other scripts can change the host at the same
+    /// time.
     /// </summary>
     /// <param name="wait">How long to wait for the kubelet after systemctl has returned.</param>
     /// <param name="restarted">The output of <see cref="Script"/>.</param>

@@ -25,8 +25,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private string? _seen;
 
     /// <summary>
-    /// Remembers the host's change counter from a query, in order to detect later that another command has changed the host. Only the first
-    /// value is kept, because the planned changes may be based on the first query.
+    /// Remembers the host's count of changes, so that a later script can detect that another command has changed the host. Only the count
+    /// from the first query is kept, because the plan may be based on that query.
     /// </summary>
     public void RecordChangeCounter(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
@@ -42,8 +42,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         => RunAsync(script with { Text = HostLockScript.Wrap(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
     /// <summary>
-    /// Acquires the lock in order to warn about an earlier, interrupted command and remove its temporary files. The first change to a host
-    /// normally does this, so this method is needed only if there is nothing to change.
+    /// Warns about an interrupted earlier command on the host, and removes that command's temporary files. Both happen when the host's lock
+    /// is acquired, normally at the first change. Call this method only if the host needs no change.
     /// </summary>
     /// <param name="openRun">The run ID of the command that was unfinished when the host was inspected.</param>
     public async Task CleanUpInterruptedRunAsync(string openRun, CancellationToken cancellationToken)
@@ -56,7 +56,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdLockException)
             {
-                // The earlier command was not interrupted: it still holds the lock, and will remove its own temporary files.
+                // The lock is taken, so the earlier command is still running. That command will remove its own temporary files.
             }
         }
     }
@@ -122,8 +122,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         throw output.Answer.Unreadable();
     }
 
-    // Returns the output after the marker line, which confirms that the lock is held and the journal is written; null if there is no
-    // marker.
+    // Returns a script's output without the lock wrapper's output; null if the script never started. The wrapper prints a marker line just
+    // before the script starts, after it has taken the lock and written the journal.
     private static RemoteOutput? OwnOutput(RemoteOutput output)
     {
         ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.StartMarker + "\n");
@@ -140,13 +140,14 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         {
             try
             {
-                // A heartbeat in progress is not canceled, because stopping its script must not overlap with the release.
+                // Never cancel a running heartbeat. The cancellation would still be stopping the heartbeat script while the lock is being
+                // released.
                 await shell().RunAsync(Script("renew the lock", HostLockScript.Heartbeat(run)), CancellationToken.None);
             }
             catch (EtcdSudoException e)
             {
-                // Stop trying and let the lock expire. Every further attempt, including the release, would be another failed authentication
-                // and could lock the account.
+                // sudo failed, so stop the heartbeats and let the host's lock expire. Each further heartbeat, or releasing the lock, would
+                // be another failed authentication and could lock out the user account.
                 run.Log.Verbose($"{shell().Host}: stopped sending lock heartbeats: {e.Message}");
                 _mayBeHeld = false;
                 return;

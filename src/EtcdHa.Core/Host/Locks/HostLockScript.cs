@@ -30,7 +30,8 @@ internal static class HostLockScript
     public const string StartMarker = "begun|";
 
     /// <summary>
-    /// The script that is added to every host query. It prints the host's change counter and the run ID of any unfinished command.
+    /// The script that is added to every host query. It prints a counter that increases whenever EtcdHa changes the host. If a command has
+    /// not finished on the host, the script also prints that command's run ID.
     /// </summary>
     public const string ChangeCounterQuery = Changes + """
         changes; printf 'changes|%s\n' "$changes"
@@ -49,11 +50,12 @@ internal static class HostLockScript
 
     private const string Changes = "changes() { changes=; [ ! -r /run/etcdha/changes ] || read -r changes < /run/etcdha/changes || :; }\n";
 
-    // These functions must work in dash, bash and BusyBox. BusyBox's flock has no -w option.
+    // The shell functions that the lock scripts share. They must work in dash, bash and BusyBox, so they cannot use flock -w, which BusyBox
+    // lacks.
     private static string Functions => Changes + ShellScript.Load("lock-functions.sh");
 
-    // Acquiring the lock also removes the temporary files of an interrupted command, from the directories that its journal lists. That is
-    // safe, because none of that command's scripts is still running.
+    // The script that acquires the host's lock. If an earlier command was interrupted, the script also deletes that command's temporary
+    // files from the directories listed in the journal. Deleting them is safe, because none of that command's scripts is still running.
     private static string Begin => ShellScript.Load("lock-acquire.sh");
 
     // An exit code of 128 or more means that a signal stopped the script.
@@ -87,7 +89,8 @@ internal static class HostLockScript
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
 
-        // If a signal stops the script, the outer shell keeps the flock until the script has exited, so no other command takes over early.
+        // The outer shell ignores signals and holds the flock until the wrapped script has exited. Otherwise, after a signal, another
+        // command could lock the host while the script is still running.
         return Variables(run, isHeld, seen) + Functions + Begin + $$"""
             count
             { [ -f "$journal" ] || who; {{string.Concat(staged)}}printf 'step|%s|%s\n' "$clock" {{Quote(step)}}; } | write_journal

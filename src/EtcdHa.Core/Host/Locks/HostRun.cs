@@ -11,7 +11,7 @@ internal sealed record HostRun(RunIdentity Identity, OperationLog Log)
     public LockTimes Times { get; init; } = LockTimes.Default;
 
     /// <summary>
-    /// Whether the cmdlet failed in a way that no script's exit code shows, for example because etcd did not become healthy.
+    /// Whether the cmdlet failed although its scripts on the host succeeded, for example because etcd did not become healthy.
     /// </summary>
     public bool HasFailed { get; set; }
 }

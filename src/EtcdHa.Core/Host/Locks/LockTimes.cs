@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Host.Locks;
 internal sealed record LockTimes(TimeSpan Heartbeat, TimeSpan Expiry)
 {
     /// <summary>
-    /// The default timing, which tolerates three lost heartbeats. Another workstation waits at most 40 s for an abandoned lock.
+    /// The default lock timing, which tolerates three lost heartbeats. A lock that was abandoned expires after at most 40 s.
     /// </summary>
     public static LockTimes Default { get; } = new(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(40));
 }

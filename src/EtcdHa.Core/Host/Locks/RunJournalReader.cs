@@ -43,7 +43,7 @@ internal static class RunJournalReader
     }
 
     /// <summary>
-    /// Returns the interrupted cmdlet execution whose journal was found when the lock was acquired; null if there is none.
+    /// Returns the journal of an earlier, interrupted command that was found on the host when its lock was acquired; null if there is none.
     /// </summary>
     public static EtcdRunJournal? Earlier(RemoteAnswer answer) => Journals(answer, "earlier", null).FirstOrDefault();
 
@@ -140,7 +140,7 @@ internal static class RunJournalReader
     private static DateTimeOffset Time(long seconds)
         => DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(seconds, 0, DateTimeOffset.MaxValue.ToUnixTimeSeconds()));
 
-    // The cap is far above any real timestamp, and keeps the sum of a few values from overflowing.
+    // Parses a number of seconds. The result is capped far above any real timestamp, so that adding a few results cannot overflow.
     private static long Seconds(string digits)
         => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
             ? Math.Min(seconds, long.MaxValue / 4)

@@ -45,7 +45,7 @@ internal static class RunText
             ? $"in the step '{step.Action}'{(run.HostName is null ? $" on {step.HostName}" : "")} that started at {Time(step.StartedAt)}"
             : "between two steps";
         return $"{run.HostName ?? run.StagingPath}: an earlier run {how}, {where}: {Describe(run)}. "
-            + "This run cleans up its temporary files and continues from there.";
+            + "This run removes the earlier run's temporary files and continues from there.";
     }
 
     /// <summary>Describes a cmdlet execution by its owner, process, command and start time.</summary>

@@ -30,8 +30,8 @@ internal static class EtcdAdvisories
         (new(3, 6, 0), new(3, 6, 5), Defragmentation + "3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
-    // The etcd versions without a time limit for TLS handshakes. kubeadm's default images are affected too, so these versions are listed
-    // separately. Otherwise every new topology would cause a warning.
+    // The etcd versions that allow a denial of service, because they have no time limit for TLS handshakes. This advisory is kept apart
+    // from the others because it also affects kubeadm's default images, and would cause a warning for every new topology.
     private static readonly (Version From, Version Before)[] WithoutHandshakeLimit =
         [(new(3, 5, 0), new(3, 5, 33)), (new(3, 6, 0), new(3, 6, 14)), (new(3, 7, 0), new(3, 7, 1))];
 
@@ -45,7 +45,7 @@ internal static class EtcdAdvisories
     public static IEnumerable<string> Of(EtcdTopology topology)
         => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } etcd ? Of(etcd) : [];
 
-    /// <summary>For each etcd minor version, the oldest patch release that has no advisory. The newest minor version is first.</summary>
+    /// <summary>The oldest patch release without known problems for each etcd minor version, sorted from newest to oldest.</summary>
     public static IEnumerable<Version> Recommended => WithoutHandshakeLimit.Select(a => a.Before).OrderDescending();
 
     /// <summary>Returns all advisories for an etcd version that a cluster runs or is being upgraded to.</summary>

@@ -18,8 +18,8 @@ internal static class EtcdFlagNaming
             return topology;
         }
 
-        // Arguments of the same name replace each other: the member's replaces the topology's, and the topology's replaces kubeadm's
-        // default. So a new feature-gates argument must repeat the gates of the argument that it replaces.
+        // A member's argument replaces the topology's argument of the same name, which in turn replaces kubeadm's default. So if renaming
+        // creates a feature-gates argument, it must include the gates of the feature-gates argument that it overrides.
         EtcdNameValue[] beside = [.. VersionGate.DefaultArguments(topology)];
         EtcdNameValue[] all = Rename(topology.ExtraArgs, etcd, beside);
         beside = [.. all, .. beside.Where(b => all.All(a => a.Name != b.Name))];

@@ -25,8 +25,8 @@ internal sealed record EtcdManifestShape
     public string? ReadinessPath { get; init; }
 
     /// <summary>
-    /// The path of the startup probe, or null if there is no startup probe. Without it, the liveness probe starts later and uses the
-    /// Kubernetes default period.
+    /// The URL path of the startup probe, or null if there is no startup probe. In a manifest without a startup probe, the liveness probe
+    /// starts later and uses the Kubernetes default period.
     /// </summary>
     public string? StartupPath { get; init; }
 
@@ -46,11 +46,14 @@ internal sealed record EtcdManifestShape
     /// </summary>
     public bool SortsExtraArgs { get; init; } = true;
 
-    /// <summary>Whether the probes use the named port <c>probe-port</c>. These manifests also omit <c>creationTimestamp</c>.</summary>
+    /// <summary>
+    /// Whether the probes use the named port <c>probe-port</c>. If true, the manifest also omits <c>creationTimestamp</c>.
+    /// </summary>
     public bool NamesProbePort { get; init; }
 
     /// <summary>
-    /// Returns those of kubeadm's default etcd arguments that etcd 3.6 renamed, under either their old or their new names.
+    /// Returns kubeadm's default etcd arguments whose flags were renamed in etcd 3.6. The arguments have the new flag names if
+    /// <paramref name="usesCurrentFlagNames"/> is true, and the old names otherwise.
     /// </summary>
     public IEnumerable<EtcdNameValue> RenamedArguments(bool usesCurrentFlagNames)
     {
@@ -74,9 +77,9 @@ internal enum EtcdManifestAnnotation
     /// <summary>The pod has no annotation.</summary>
     None,
 
-    /// <summary><c>scheduler.alpha.kubernetes.io/critical-pod</c> with an empty value.</summary>
+    /// <summary>The pod has the annotation <c>scheduler.alpha.kubernetes.io/critical-pod</c> with an empty value.</summary>
     CriticalPod,
 
-    /// <summary><c>kubeadm.kubernetes.io/etcd.advertise-client-urls</c>.</summary>
+    /// <summary>The pod has the annotation <c>kubeadm.kubernetes.io/etcd.advertise-client-urls</c>.</summary>
     AdvertiseClientUrls,
 }

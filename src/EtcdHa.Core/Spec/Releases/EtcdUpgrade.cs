@@ -13,16 +13,19 @@ internal static class EtcdUpgrade
     /// </summary>
     public const int FirstWithDowngrade = 6;
 
-    /// <summary>The last etcd minor version that starts if the data still contains keys from etcd v2 clients.</summary>
+    /// <summary>
+    /// The newest etcd minor version (5 means 3.5) that can still start when its data contains keys written through the etcd v2 API.
+    /// </summary>
     public const int LastWithV2Store = 5;
 
     /// <summary>The argument that lets etcd 3.6 start even if the data contains v2 keys.</summary>
     public const string V2StoreWaiver = "--v2-deprecation=write-only-skip-check";
 
-    /// <summary>The first etcd version whose etcdutl can check for v2 keys.</summary>
+    /// <summary>The first etcd version whose etcdutl can check the data for keys written through the etcd v2 API.</summary>
     public static readonly Version FirstWithV2StoreCheck = new(3, 5, 18);
 
-    // For each etcd minor version, the oldest etcd version that can be upgraded to it. Source: etcd.io/docs, upgrade_3_6 and upgrade_3_7.
+    // Maps an etcd minor version (6 means 3.6) to the oldest etcd release from which an upgrade to that minor version is supported. Source:
+    // etcd.io/docs, upgrade_3_6 and upgrade_3_7.
     private static readonly ImmutableDictionary<int, Version> Before = ImmutableDictionary.CreateRange(
     [
         KeyValuePair.Create(6, new Version(3, 5, 32)),
@@ -53,8 +56,8 @@ internal static class EtcdUpgrade
     }
 
     /// <summary>
-    /// Returns the downgrade path, ending with the desired version. The path moves one minor version at a time, and uses only intermediate
-    /// versions from which the members can be upgraded again.
+    /// Returns the etcd versions that a downgrade passes through, one minor version at a time, ending with the desired version. Each
+    /// intermediate version is a release from which the members can be upgraded again.
     /// </summary>
     /// <param name="newest">The newest etcd version that a member runs.</param>
     /// <param name="desired">The desired etcd version.</param>

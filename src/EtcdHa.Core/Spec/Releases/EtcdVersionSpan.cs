@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Spec.Releases;
 /// <param name="RemovedIn">The etcd version that removed the feature, or null if the feature was not removed.</param>
 internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? RemovedIn)
 {
-    /// <param name="since">Versions separated by spaces.</param>
+    /// <param name="since">The etcd versions that added the feature, separated by spaces.</param>
     public static EtcdVersionSpan Of(string since, string? goneIn) =>
         new([.. since.Split(' ').Select(Version.Parse)], goneIn is null ? null : Version.Parse(goneIn));
 

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Spec.Releases;
 /// <summary>Selects the kubeadm API version for a topology, and checks that the API version can express the topology's settings.</summary>
 internal static class KubeadmApiVersions
 {
-    /// <summary>The API group, before the slash of <c>apiVersion</c>.</summary>
+    /// <summary>kubeadm's API group: the part of <c>apiVersion</c> before the slash.</summary>
     public const string Group = "kubeadm.k8s.io";
 
     /// <summary>

@@ -9,7 +9,8 @@ internal static class KubeadmImages
     public const string OldRepository = "k8s.gcr.io";
 
     /// <summary>
-    /// The first Kubernetes minor version whose CoreDNS image is coredns/coredns. This applies only to the default repository.
+    /// The first Kubernetes minor version whose CoreDNS image is named coredns/coredns instead of coredns. The new name is used only in
+    /// kubeadm's default image repository.
     /// </summary>
     private const int CoreDnsInFolderFrom = 21;
 

@@ -21,8 +21,8 @@ internal sealed record KubernetesRelease
     public required ImmutableArray<(int FromPatch, string Tag)> EtcdTags { get; init; }
 
     /// <summary>
-    /// The etcd image tags that this kubeadm uses for the previous Kubernetes minor version, each with the first kubeadm patch release that
-    /// uses the tag.
+    /// The etcd image tags that kubeadm uses when the cluster's Kubernetes version is one minor version older than kubeadm. Each tag is
+    /// listed with the first kubeadm patch release that uses it.
     /// </summary>
     public required ImmutableArray<(int FromPatch, string Tag)> PreviousMinorEtcdTags { get; init; }
 
@@ -63,17 +63,25 @@ internal sealed record KubernetesRelease
     public override string ToString() => $"1.{Minor}";
 }
 
-/// <summary>The names that kubeadm uses for the flags that etcd 3.6 renamed. etcd 3.7 removed the old names.</summary>
+/// <summary>
+/// Specifies whether kubeadm writes the old or the new names of the flags that etcd 3.6 renamed. etcd 3.7 removed the old names.
+/// </summary>
 internal enum EtcdFlagNames
 {
-    /// <summary><c>experimental-initial-corrupt-check</c> and <c>experimental-watch-progress-notify-interval</c>.</summary>
+    /// <summary>
+    /// kubeadm writes the old flag names: <c>experimental-initial-corrupt-check</c> and <c>experimental-watch-progress-notify-interval</c>.
+    /// </summary>
     Experimental,
 
     /// <summary>
-    /// kubeadm uses the new flag names if the etcd image tag is a semantic version of at least 3.6.0, and otherwise the experimental names.
+    /// kubeadm writes the flag names of etcd 3.6 if the etcd image tag is a semantic version of at least 3.6.0. Otherwise, it writes the
+    /// old names, which start with <c>experimental-</c>.
     /// </summary>
     ByImageTag,
 
-    /// <summary><c>feature-gates=InitialCorruptCheck=true</c> and <c>watch-progress-notify-interval</c>, regardless of the image.</summary>
+    /// <summary>
+    /// kubeadm writes the flag names of etcd 3.6 for every etcd image: <c>feature-gates=InitialCorruptCheck=true</c> and
+    /// <c>watch-progress-notify-interval</c>.
+    /// </summary>
     Current,
 }

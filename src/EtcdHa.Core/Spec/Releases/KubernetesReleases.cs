@@ -81,6 +81,7 @@ internal static class KubernetesReleases
             ?? (imageTag is not null && version.Major == 1 && version.Minor > All[^1].Minor ? All[^1] with { Minor = version.Minor } : null)
             ?? throw new EtcdTopologyException(EtcdError.KubernetesVersionUnsupported, version, Known) { Subject = version.ToString() };
 
+    /// <summary>Returns the known Kubernetes release that matches the topology's Kubernetes version.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c> or <c>KubernetesVersionUnsupported</c>.</exception>
     public static KubernetesRelease Of(EtcdTopology topology)
         => Find(KubernetesVersion.Parse(topology.KubernetesVersion), topology.ImageTag);
@@ -127,8 +128,8 @@ internal static class KubernetesReleases
                 _ => [.. etcdTags],
             },
 
-            // Sources for kubeadm's minimum etcd version: the golden files of each kubeadm release on conda-forge. The patch releases at
-            // which the minimum changes come from etcd_min_versions in kubesphere/kubekey.
+            // The oldest external etcd version that kubeadm accepts. The versions come from the recorded test output of each kubeadm
+            // release on conda-forge. The patch releases at which the minimum changes come from etcd_min_versions in kubesphere/kubekey.
             MinimumExternalEtcd = minor switch
             {
                 <= 27 => [(0, new(3, 2, 18))],

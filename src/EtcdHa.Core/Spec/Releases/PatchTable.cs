@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Looks up a value that changes between the patch releases of a Kubernetes minor version. Each entry applies from its patch release on,
-/// and the first entry starts at 0.
+/// Looks up a value that depends on the Kubernetes patch release. A table is a list of (first patch release, value) pairs, in ascending
+/// order and starting at patch release 0.
 /// </summary>
 internal static class PatchTable
 {

@@ -19,8 +19,8 @@ internal static class VersionGate
         (shape => shape.ReadinessPath is not null, EtcdVersionSpan.Of("3.4.29 3.5.11", null),
             "the manifest's probes use /livez and /readyz, which"),
 
-        // Before kubernetes/kubernetes#81385, kubeadm's probe ran a shell command (util/staticpod EtcdProbe). Kubernetes' etcd 3.6 images
-        // have no shell.
+        // Before kubernetes/kubernetes#81385, kubeadm's liveness probe ran a shell command (util/staticpod EtcdProbe). Such a manifest does
+        // not work with Kubernetes' etcd 3.6 images, which have no shell.
         (shape => !shape.ListensForMetrics, EtcdVersionSpan.Of("3.2.0", "3.6.0"),
             "the manifest's probe needs a shell in the image, which"),
     ];
@@ -66,7 +66,7 @@ internal static class VersionGate
         return ShapeOf(topology).ListensForMetrics ? renamed.Prepend(EtcdFlags.ListenMetricsUrls) : renamed;
     }
 
-    /// <summary>Returns kubeadm's default arguments that etcd 3.6 renamed.</summary>
+    /// <summary>Returns those of kubeadm's default etcd arguments whose names changed in etcd 3.6.</summary>
     public static IEnumerable<EtcdNameValue> DefaultArguments(EtcdTopology topology) =>
         ShapeOf(topology).RenamedArguments(EtcdImage.UsesCurrentFlagNames(KubernetesReleases.Of(topology), EtcdImage.TagOf(topology)));
 
@@ -113,7 +113,7 @@ internal static class VersionGate
     /// </summary>
     private static string NearestPairs(EtcdTopology topology)
     {
-        // The default etcd image is unknown for a Kubernetes minor version that is newer than all in KubernetesReleases.All.
+        // kubeadm's default etcd image is known only for the Kubernetes minor versions in KubernetesReleases.All.
         bool isKnown = KubernetesReleases.All.Any(r => r.Minor == KubernetesReleases.Of(topology).Minor);
         string tag = isKnown ? $"image tag {EtcdImage.TagOf(topology with { ImageTag = null })}"
             : "the image tag from kubeadm config images list";

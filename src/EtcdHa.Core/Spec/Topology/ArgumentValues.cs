@@ -26,7 +26,9 @@ internal static class ArgumentValues
         ["max-txn-ops"] = 1,
     };
 
-    /// <summary>Returns a warning for each problematic value.</summary>
+    /// <summary>
+    /// Returns a warning for each extra etcd argument of the topology whose value etcd would reject or interpret unexpectedly.
+    /// </summary>
     public static IEnumerable<string> Check(EtcdTopology topology) =>
     [
         .. topology.ExtraArgs.Where(IsInvalidNumber).Select(a => string.Create(
@@ -90,8 +92,8 @@ internal static class ArgumentValues
             string others = string.Join(" and ", flag.Distinct().Where(value => value != taken).Select(value => $"'{value}'"));
             if (others.Length > 0 && flag.Key != EtcdFlags.FeatureGates)
             {
-                string why = areSorted ? $", because kubeadm {topology.KubernetesVersion} sorts the values" : "";
-                yield return $"{flag.Key} is set more than once. etcd uses '{taken}'{why}. Ignored: {others}.";
+                string why = areSorted ? $", because kubeadm {topology.KubernetesVersion} sorts the values of a repeated argument" : "";
+                yield return $"{flag.Key} is set more than once. etcd uses '{taken}'{why}. Ignored values: {others}.";
             }
         }
     }

@@ -11,7 +11,8 @@ internal sealed record RunningIds(EtcdMember Member, string? ClusterId, string? 
 /// </summary>
 internal static class BootstrapIds
 {
-    // Limits the search for the members that bootstrapped the cluster, which tries all 2^n subsets of n members. etcd recommends at most 7.
+    // The largest topology for which IsBootstrappedBy searches for the original members. The search tries all 2^n subsets of n members, so
+    // it needs a limit. etcd recommends at most 7 members.
     private const int MaxBootstrapMembers = 12;
 
     /// <summary>
@@ -60,11 +61,13 @@ internal static class BootstrapIds
         => Explain(topology, [.. rows.Select(row => new RunningIds(row.Member!, row.ClusterId, row.MemberId))])
             .Zip(rows, (warning, row) => row with { Warning = warning });
 
-    // All members report the same unexpected cluster ID. Either the topology has changed, or every host has data from an older cluster.
+    // Builds the warning for members that all report the same cluster ID, but not the ID that the topology expects. Either the topology has
+    // changed, or every host has data from an older cluster.
     private static string UnexpectedClusterMessage(
         EtcdTopology topology, RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
-        // With a unique token, a matching member ID shows that this topology bootstrapped the cluster, and members were removed later.
+        // Do not warn if a member has the ID that this topology would give it and the initial-cluster-token is unique. This topology then
+        // did bootstrap the cluster, and the cluster ID differs only because members were removed later.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
         {
             return "";
@@ -80,7 +83,8 @@ internal static class BootstrapIds
         + $"\"cluster ID mismatch\". The member's {topology.DataDirectory} is left over from another cluster. Unless you need that data, "
         + "stop the member, move the directory aside and start the member again.";
 
-    // The members report several cluster IDs, and none matches the topology, so the correct cluster cannot be identified.
+    // Builds the warning for members that report different cluster IDs, none of which matches the topology. The warning cannot say which
+    // cluster is the correct one.
     private static string SplitClusterMessage(RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
         IEnumerable<RunningIds> others = answers.Where(a => a.ClusterId is not null && a.ClusterId != answer.ClusterId);

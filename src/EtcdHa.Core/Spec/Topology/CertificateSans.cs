@@ -2,7 +2,8 @@ namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
 /// Builds the lists <c>etcd.local.serverCertSANs</c> and <c>peerCertSANs</c>, without duplicates: the member's address (as in the kubeadm
-/// guide), its DNS name, its own SANs, and then the topology's SANs. kubeadm adds the node name, localhost, 127.0.0.1 and ::1 itself.
+/// HA etcd guide), its DNS name, its own SANs, and then the topology's SANs. kubeadm adds the node name, localhost, 127.0.0.1 and ::1
+/// itself.
 /// </summary>
 internal static class CertificateSans
 {

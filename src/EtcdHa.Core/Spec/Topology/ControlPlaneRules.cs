@@ -27,7 +27,7 @@ internal static class ControlPlaneRules
         ControlPlane = [.. topology.ControlPlaneHosts().Concat(hosts).GroupBy(h => Endpoint(h, topology)).Select(same => same.Last())],
     };
 
-    /// <summary>Returns the listed host that a target refers to, or null if the host is not listed.</summary>
+    /// <summary>Returns the topology's control plane host that an SSH target refers to, or null if the topology has no such host.</summary>
     public static EtcdSshTarget? FindControlPlaneHost(this EtcdTopology topology, EtcdSshTarget target)
         => topology.ControlPlaneHosts().FirstOrDefault(listed => Endpoint(listed, topology) == Endpoint(target, topology));
 

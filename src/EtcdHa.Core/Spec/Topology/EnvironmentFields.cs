@@ -15,7 +15,8 @@ internal static class EnvironmentFields
     private static readonly string[] FieldReference = ["apiVersion", "fieldPath"];
 
     /// <summary>
-    /// Reads a variable. The value is required unless <paramref name="valueIsOptional"/> is true, which matches the Kubernetes API.
+    /// Reads one environment variable from YAML. The value may be omitted, as in the Kubernetes API, only if
+    /// <paramref name="valueIsOptional"/> is true.
     /// </summary>
     public static EtcdEnvironmentVariable Read(YamlMapReader map, bool valueIsOptional)
     {

@@ -27,7 +27,8 @@ internal static partial class InitialClusterState
 
     private static string With(string text, string value) => Value().Replace(text, value);
 
-    // Matches the value in a manifest flag, in a map entry (up to v1beta3), or in a name and value pair (v1beta4).
+    // Matches the value of initial-cluster-state ("new" or "existing") in a manifest, or in the extraArgs of a kubeadm configuration.
+    // extraArgs is a map up to v1beta3, and a list of name and value pairs in v1beta4.
     [GeneratedRegex(@"(?<=initial-cluster-state\W+(?:value\W+)?)(?:new|existing)\b")]
     private static partial Regex Value();
 }

@@ -11,7 +11,7 @@ internal static partial class KubeletFields
     public static readonly string[] Names =
         ["dropInPath", "configPath", "generation", "cgroupDriver", "containerRuntimeEndpoint", "settings"];
 
-    // These fields are reserved, because the module checks the kubelet through its default health endpoint.
+    // Users may not set these KubeletConfiguration fields, because EtcdHa checks the kubelet through its default health endpoint.
     private static readonly string[] HealthFields = ["healthzBindAddress", "healthzPort"];
 
     public static EtcdKubeletOptions Read(YamlMapReader parent) => parent.Map("kubelet", "kubelet", Names) is not { } map ? new() : new()
@@ -63,7 +63,8 @@ internal static partial class KubeletFields
     }
 
     /// <summary>
-    /// Returns the KubeletConfiguration fields: those in the kubeadm guide, in the guide's order, followed by the additional settings.
+    /// Returns the KubeletConfiguration fields: those in the kubeadm HA etcd guide, in the guide's order, followed by the additional
+    /// settings.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static JsonObject Configuration(string cgroupDriver, string runtimeEndpoint, string manifestDirectory, string? settings)

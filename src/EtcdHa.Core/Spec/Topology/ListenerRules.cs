@@ -44,7 +44,7 @@ internal static class ListenerRules
         List<MemberListener> before = [];
         foreach (MemberListener listener in MemberListener.Of(member, topology))
         {
-            // etcd would fail with "listen tcp 10.0.0.6:2381: bind: cannot assign requested address".
+            // Reject a listen URL that has another member's address. etcd would fail with "bind: cannot assign requested address".
             if (topology.Members.FirstOrDefault(m => m.Name != member.Name && m.Address == listener.Host) is { } other)
             {
                 throw new EtcdTopologyException(
@@ -53,7 +53,7 @@ internal static class ListenerRules
                     $"{member} cannot listen on the address of {other}. Set the flag per member with New-EtcdMember -ExtraArg.");
             }
 
-            // etcd would fail with "listen tcp 10.0.0.6:2379: bind: address already in use".
+            // Reject two listen URLs with the same address and port. etcd would fail with "bind: address already in use".
             if (before.Find(b => b.ConflictsWith(listener)) is { } taken)
             {
                 string uses = taken.Use == listener.Use

@@ -3,12 +3,15 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Builds a member's extra arguments: the seven from the kubeadm guide, followed by those from the topology and the member. The kubeadm
-/// configuration and the manifest are both generated from this list, so they always agree.
+/// Builds a member's extra arguments: the seven from the kubeadm HA etcd guide, followed by those from the topology and the member. The
+/// kubeadm configuration and the manifest are both generated from this list, so they always agree.
 /// </summary>
 internal static class MemberArguments
 {
-    /// <summary>The flag whose value distinguishes a cluster from earlier clusters on the same addresses.</summary>
+    /// <summary>
+    /// The name of the etcd flag that sets the cluster token. A unique token distinguishes a cluster from earlier clusters that used the
+    /// same addresses.
+    /// </summary>
     public const string InitialClusterToken = "initial-cluster-token";
 
     /// <summary>
@@ -27,8 +30,8 @@ internal static class MemberArguments
         => topology.For(member).ExtraArgs.LastOrDefault(a => a.Name == flag)?.Value;
 
     /// <summary>
-    /// Returns the arguments in the order of the kubeadm guide. The token follows <c>initial-cluster-state</c>, and user-defined arguments
-    /// come last.
+    /// Returns a member's etcd arguments in the order that the kubeadm HA etcd guide uses. <c>initial-cluster-token</c> follows
+    /// <c>initial-cluster-state</c>, and user-defined arguments come last.
     /// </summary>
     public static IReadOnlyList<EtcdNameValue> Of(EtcdTopology topology, EtcdMember member)
     {

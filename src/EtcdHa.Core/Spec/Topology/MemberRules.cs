@@ -47,8 +47,8 @@ internal static class MemberRules
             CheckDistinctPorts(member, topology);
         }
 
-        // Reject a mix of IPv4 and IPv6 members. etcd and kubeadm accept a mix, but the kubeadm guide says that etcd does not support dual
-        // stack. A mix also has no benefit, because every host would need both address families to reach all members.
+        // Reject a mix of IPv4 and IPv6 members. etcd and kubeadm accept a mix, but the kubeadm HA etcd guide says that etcd does not
+        // support dual stack. A mix also has no benefit, because every host would need both address families to reach all members.
         EtcdMember first = topology.Members[0];
         EtcdMember? other = topology.Members.FirstOrDefault(m => IpLiteral.IsIPv6(m.Address) != IpLiteral.IsIPv6(first.Address));
         if (other is not null)

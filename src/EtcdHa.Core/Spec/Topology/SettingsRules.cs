@@ -186,11 +186,11 @@ internal static partial class SettingsRules
     [GeneratedRegex(@"\A[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+\z", RegexOptions.CultureInvariant)]
     private static partial Regex IPv4Lookalike();
 
-    // The tag of an OCI reference.
+    // Matches a valid container image tag.
     [GeneratedRegex(@"\A[A-Za-z0-9_][A-Za-z0-9._-]{0,127}\z", RegexOptions.CultureInvariant)]
     private static partial Regex Tag();
 
-    // The host, an optional port and the path of an OCI reference.
+    // Matches an image repository: a registry host, an optional port and an optional path.
     [GeneratedRegex(
         @"\A([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(/[a-z0-9]+((\.|_|__|-+)[a-z0-9]+)*)*\z", RegexOptions.CultureInvariant)]
     private static partial Regex Repository();

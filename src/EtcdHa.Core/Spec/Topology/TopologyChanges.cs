@@ -6,7 +6,8 @@ namespace EtcdHa.Core.Spec.Topology;
 internal static class TopologyChanges
 {
     /// <summary>
-    /// Returns the file's topology with the cluster ID, token, CA key host and one changed member taken from the desired topology.
+    /// Copies the cluster ID, the initial-cluster-token, the CA key host and one changed member from <paramref name="desired"/> into the
+    /// topology from the user's file.
     /// </summary>
     /// <param name="file">The topology that the file holds.</param>
     /// <param name="desired">The topology after the command.</param>
@@ -30,8 +31,8 @@ internal static class TopologyChanges
     }
 
     /// <summary>
-    /// Returns the file's topology with the desired Kubernetes version, kubeadm API version and etcd image tag. The extra arguments are
-    /// updated too, because their names depend on the etcd version.
+    /// Copies the Kubernetes version, kubeadm API version and etcd image tag from <paramref name="desired"/> into the topology from the
+    /// user's file. The extra arguments are copied too, because their names depend on the etcd version.
     /// </summary>
     /// <param name="file">The topology that the file holds.</param>
     /// <param name="desired">The topology after the command.</param>

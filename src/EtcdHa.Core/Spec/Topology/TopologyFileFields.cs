@@ -29,6 +29,8 @@ internal static class TopologyFileFields
         "connectTimeout", "commandTimeout", "sudoMode", "jumpHost", "allowWeakAlgorithms",
     ];
 
-    /// <summary>The fields of a member's <c>ssh</c> value or a <c>jumpHost</c> item, in the mapping form.</summary>
+    /// <summary>
+    /// The fields that a member's <c>ssh</c> value or a <c>jumpHost</c> item can have when it is written as a YAML mapping.
+    /// </summary>
     public static readonly string[] SshTarget = ["host", .. Ssh, "hostKeyFingerprint", "configFile"];
 }

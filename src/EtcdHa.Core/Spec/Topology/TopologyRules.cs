@@ -66,7 +66,7 @@ internal static partial class TopologyRules
 
     private static void CheckToken(EtcdTopology topology, List<string> warnings)
     {
-        // A token that will be generated later (null with IsTokenGenerated) counts as unique.
+        // Warn if the topology has no initial-cluster-token, unless a token will be generated later (IsTokenGenerated).
         if (topology.InitialClusterToken is null)
         {
             if (!topology.IsTokenGenerated)

@@ -73,7 +73,7 @@ internal static partial class GoDuration
     // Go stores nanoseconds in an int64, so the smallest duration is -2^63 and the largest is 2^63 - 1.
     private static UInt128 MinMagnitude => (UInt128)1 << 63;
 
-    // Returns null if the value exceeds Go's range.
+    // Converts a decimal number of time units to nanoseconds. Returns null if the result is too large for a Go duration.
     private static UInt128? Nanoseconds(string number, ulong unit)
     {
         string[] parts = number.Split('.');
@@ -86,7 +86,8 @@ internal static partial class GoDuration
         return sum <= MinMagnitude ? sum : null;
     }
 
-    // As in Go, use floating-point arithmetic and only as many digits as fit in an integer.
+    // Converts the digits after a duration's decimal point to nanoseconds. Like Go, this method uses floating-point arithmetic and ignores
+    // digits that would overflow a 64-bit integer.
     private static ulong FractionNanoseconds(string digits, ulong unit)
     {
         ulong fraction = 0;

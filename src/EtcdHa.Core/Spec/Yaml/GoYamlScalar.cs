@@ -17,7 +17,7 @@ internal sealed class GoYamlScalar
     private readonly int _indent;
     private int _column;
 
-    // True from a line break until something other than indentation is written.
+    // True if nothing but indentation has been written since the last line break.
     private bool _atLineStart;
 
     private GoYamlScalar(string value, int column, int indent)

@@ -7,7 +7,8 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// key order, quoting, indentation and line endings. The caller verifies the result by reading it.</summary>
 internal sealed partial class YamlEditor
 {
-    // A changed list item is matched to its old version by the first of these fields that is unchanged.
+    // The fields that identify an item of a YAML list. An old item and a new item are the same item if they have the same value in one of
+    // these fields. The fields are tried in this order.
     private static readonly string[] IdentityFields = ["name", "address", "host", "value"];
 
     private readonly List<(int Start, int End, string Text)> _edits = [];
@@ -146,7 +147,8 @@ internal sealed partial class YamlEditor
         return true;
     }
 
-    // Returns, for each new item, the index of the matching old item, or -1. The indexes are in ascending order.
+    // Matches the items of a YAML list before and after a change. Returns, for each item in "after", the index of the same item in
+    // "before", or -1 if the item is new. The indexes are in ascending order.
     private static int[] Match(IReadOnlyList<YamlTree> before, IReadOnlyList<YamlTree> after)
     {
         Func<YamlTree, YamlTree, bool>[] rules =
@@ -291,7 +293,7 @@ internal sealed partial class YamlEditor
     [GeneratedRegex(@"\G(?>\s|#[^\n]*)*-")]
     private static partial Regex Dash();
 
-    /// <summary>The range of a mapping's entry, or of a list's item including its dash.</summary>
+    /// <summary>The start and end position, in the YAML text, of a mapping entry or a list item. A list item includes its dash.</summary>
     private sealed record Child(int Start, int End)
     {
         public bool IsRemoved { get; init; }

@@ -10,7 +10,9 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// </summary>
 internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bool SingleQuotedAllowed, bool BlockAllowed)
 {
-    /// <summary>Analyzes a value that is not inside a flow collection.</summary>
+    /// <summary>
+    /// Determines which YAML scalar styles can represent the value. The value must not be inside a flow collection ([…] or {…}).
+    /// </summary>
     public static YamlScalarAnalysis Of(string value)
     {
         if (value.Length == 0)
@@ -120,7 +122,8 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
                 ? int.Parse(digits, NumberStyles.None, CultureInfo.InvariantCulture)
                 : 0;
 
-            // Go accepts year 0 as a leap year, and zone offsets of up to 24 hours and 60 minutes.
+            // Validate the timestamp as Go's time.Parse does: year 0 is a leap year, and a time zone offset may have up to 24 hours and 60
+            // minutes.
             bool isDate = Part("m") is >= 1 and <= 12 && Part("d") >= 1
                 && Part("d") <= DateTime.DaysInMonth(Part("y") == 0 ? 4 : Part("y"), Part("m"));
             return isDate && Part("h") < 24 && Part("i") < 60 && Part("s") < 60 && Part("zh") <= 24 && Part("zi") <= 60;

@@ -13,8 +13,8 @@ internal static partial class YamlText
             ? value : Quoted(value);
 
     /// <summary>
-    /// Matches the non-string scalars of the YAML 1.2 core schema: null, Boolean, integer and float. It also matches numbers that are too
-    /// large for go-yaml.
+    /// Matches the text that the YAML 1.2 core schema reads as null, a Boolean, an integer or a float instead of a string. Numbers match
+    /// even if they are too large for go-yaml to parse.
     /// </summary>
     [GeneratedRegex(
         @"\A(|~|null|Null|NULL|true|True|TRUE|false|False|FALSE|[-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+"

@@ -6,7 +6,10 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// <summary>A YAML node with its one-based start line and column.</summary>
 internal abstract record YamlTree(int Line, int Column)
 {
-    /// <summary>The nesting limit. It is deeper than any topology, and prevents a malicious file from overflowing the stack.</summary>
+    /// <summary>
+    /// The maximum nesting depth of a YAML file. No topology is nested this deeply. The limit prevents a malicious file from overflowing
+    /// the stack.
+    /// </summary>
     private const int MaxDepth = 32;
 
     /// <summary>The index in the text at which the node starts.</summary>
@@ -158,7 +161,8 @@ internal abstract record YamlTree(int Line, int Column)
         return WithRange(new YamlMap(entries, line, column), start, parser.Consume<MappingEnd>(), entries.LastOrDefault().Value);
     }
 
-    // The end event of a block collection is at the next token, after any comments. The collection ends with its last child.
+    // Sets the start and end position of a list or mapping. In block style, the node ends with its last child, because the parser places
+    // the end event too late: at the next token, after any comments.
     private static YamlTree WithRange(YamlTree node, ParsingEvent start, ParsingEvent end, YamlTree? last)
     {
         bool isFlow = start is SequenceStart { Style: SequenceStyle.Flow } or MappingStart { Style: MappingStyle.Flow };

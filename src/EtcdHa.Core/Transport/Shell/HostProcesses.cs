@@ -16,11 +16,11 @@ internal static class HostProcesses
         """;
 
     /// <summary>
-    /// Defines the shell function <c>marked</c>, which prints the PIDs of processes that have one of the given words in their arguments and
-    /// belong to root or the login user.
+    /// Defines the shell function <c>marked</c>, which prints process IDs. It selects the processes that belong to root or the login user
+    /// and have one of the markers in their arguments.
     /// </summary>
-    /// <param name="markers">Words of letters, digits and hyphens. The pattern brackets the first character so that grep does not match its
-    /// own command line.</param>
+    /// <param name="markers">The words to search for, made of letters, digits and hyphens. The grep pattern puts brackets around the first
+    /// character, so that grep does not match its own command line.</param>
     public static string MarkedFunction(IEnumerable<string> markers) => UidFunction + $$"""
         marked() {
             user=${SUDO_UID:-$(uid self)}

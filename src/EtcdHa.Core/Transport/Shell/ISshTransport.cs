@@ -3,7 +3,10 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <summary>An open SSH connection to one host. Commands and forwarded TCP connections are multiplexed over this connection.</summary>
 internal interface ISshTransport : IAsyncDisposable
 {
-    /// <summary>Whether the connection is not known to be lost. Remains true if the host merely stops responding.</summary>
+    /// <summary>
+    /// False once the SSH connection is known to be lost. A host that merely stops responding is not detected, so the value then stays
+    /// true.
+    /// </summary>
     bool IsOpen => true;
 
     /// <summary>Whether a command may stay open and wait for more input. False if the host allows too few SSH sessions for that.</summary>
@@ -17,8 +20,8 @@ internal interface ISshTransport : IAsyncDisposable
     Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Runs a command that stays open for several exchanges of request and response. The transport closes the command's input if another
-    /// command needs the SSH session.
+    /// Runs a long-lived command that receives several requests on its input and answers each on its output. If another command needs the
+    /// SSH session, the transport closes this command's input.
     /// </summary>
     /// <returns>The exit status, and the output that followed the last request.</returns>
     Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)

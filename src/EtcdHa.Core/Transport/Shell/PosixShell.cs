@@ -42,7 +42,8 @@ internal static class PosixShell
             + $"trap '{deaf}exit 129' HUP; trap '{deaf}exit 130' INT; trap '{deaf}exit 141' PIPE; trap '{deaf}exit 143' TERM";
     }
 
-    // The safe characters exclude '~' (home directory), '=' (assignment, and zsh expands =word), '{}' (brace expansion) and globs.
+    // Checks whether a character needs no quoting in a shell. These characters do need quoting: '~' (home directory), '=' (assignment, and
+    // zsh expands =word), braces (brace expansion) and wildcards.
     private static bool IsSafe(char c) =>
         char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '_' or '-' or ':' or ',' or '@' or '%' or '+';
 }

@@ -34,7 +34,8 @@ internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
         }
     }
 
-    // A host that is unreachable on the first attempt fails immediately. A host that becomes unreachable after a drop is retried.
+    // Checks whether an SSH error should be retried. An unreachable host is not retried on the first attempt. It is retried on later
+    // attempts, which happen only after a connection has dropped.
     private static bool IsDrop(EtcdSshException error, int number) => error.Id is EtcdError.SshConnectionLost or EtcdError.SshConnectFailed
         || (number > 1 && error.Id is EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout);
 }

@@ -9,7 +9,7 @@ internal record RemoteAnswer(string Host, string Text)
     /// <summary>The field separator. User and group names never contain this character.</summary>
     public const char Separator = '|';
 
-    /// <summary>Returns the text after the name, for every line that starts with that name.</summary>
+    /// <summary>Returns the value of every output line of the form <c>name|value</c> that has the given name.</summary>
     public string[] Values(string name)
     {
         string start = name + Separator;
@@ -28,11 +28,14 @@ internal record RemoteAnswer(string Host, string Text)
         return [.. values];
     }
 
-    /// <summary>Returns the text after the name in the first line that starts with that name; null if there is no such line.</summary>
+    /// <summary>
+    /// Returns the value of the first output line of the form <c>name|value</c> that has the given name; null if there is no such line.
+    /// </summary>
     public string? Value(string name) => Values(name).FirstOrDefault();
 
     /// <summary>
-    /// Returns the fields of every line that has the given name and field count. The last field may contain the separator.
+    /// Returns the fields of every output line of the form <c>name|field|field…</c> that has the given name and number of fields. The last
+    /// field may itself contain '|'.
     /// </summary>
     public IEnumerable<string[]> Rows(string name, int count)
         => Values(name).Select(v => v.Split(Separator, count)).Where(f => f.Length == count);

@@ -26,9 +26,9 @@ internal sealed record RemoteScript(string Step, string Text)
     public TimeSpan Timeout { get; init; } = DefaultTimeout;
 
     /// <summary>
-    /// A separate cleanup script that runs if the caller cancels this script, but not after a timeout; empty for none. Cancellation leaves
-    /// time for only one round trip, so the cleanup script is sent together with the stop signals. It may therefore run before the
-    /// cancelled script has exited.
+    /// A cleanup script that runs if the caller cancels the main script; empty for none. The cleanup script does not run after a timeout.
+    /// It is sent together with the stop signals, because a cancellation leaves time for only one round trip. It may therefore run before
+    /// the main script has exited.
     /// </summary>
     public string OnCancelled { get; init; } = "";
 

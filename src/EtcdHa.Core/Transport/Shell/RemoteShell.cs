@@ -80,7 +80,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
     }
 
-    /// <summary>Ends the idle root shells.</summary>
+    /// <summary>Closes the root shells that were kept open on the host for reuse.</summary>
     public void Close()
     {
         while (_idle.TryPop(out RootShell? shell))
@@ -102,11 +102,13 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     // the password.
     private bool SharesShells => transport.SupportsDialogue && !_sudo.SendsPassword && _lateShells < 2;
 
-    // Stopping a root script sends the sudo password again, so allow that only if sudo needs no password or has accepted the password.
+    // Stopping a script that runs as root needs sudo, which sends the password again. Allow this only if sudo needs no password or has
+    // already accepted it, so that a wrong password is not sent twice.
     private bool CanStopAsRoot => !_sudo.SendsPassword || _sudo.IsVerified;
 
-    // Signals the scripts on the host to stop, if the connection still works. The wait is limited to fit the 2 seconds allowed for Ctrl+C.
-    // The stop request continues in the background, so the scripts still stop on a host that checks the sudo password slowly.
+    // Sends a stop signal to the scripts on the host, if the connection still works. This method waits only briefly, because Ctrl+C must
+    // return within 2 seconds. The request continues in the background, so the scripts are stopped even if sudo is slow to check the
+    // password.
     private async Task StopAsync(string[] markers, bool asRoot, string then)
     {
         string stop = RemoteShellProtocol.StopScript(markers);
@@ -184,7 +186,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         string errorText = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
         string? missing = result.ExitStatus == RemoteShellProtocol.UnsupportedShell ? "sh with a built-in printf"
             : errorText.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal)
-                ? "a /proc in which root may open a user's files"
+                ? "a /proc file system in which root can open the files of a user's process"
             : errorText.Contains("base64: ", StringComparison.Ordinal) ? "base64"
             : null;
         return missing is not null ? new EtcdHostException(EtcdError.RemoteToolNotFound, host, missing) { Subject = host }

@@ -31,18 +31,18 @@ internal static class RemoteShellProtocol
     // unread.
     private const string ReadFrame = """'read -r frame && eval "$(printf %s "$frame" | base64 -d)"'""";
 
-    // The first command that root runs under sudo. Scripts read and write private keys, and sudo may log its input and output (sudoers(5),
-    // log_input and log_output). To bypass sudo's streams, root opens the streams of the shell that called sudo through /proc. That shell
-    // waits, and keeps its standard input, output and error open as descriptors 3, 4 and 5.
+    // The first command that root runs under sudo. It keeps private keys out of sudo's I/O log (sudoers(5), log_input and log_output) by
+    // not using sudo's streams. The shell that called sudo keeps its standard input, output and error open as descriptors 3, 4 and 5. This
+    // command opens those descriptors through /proc.
     private const string Enter =
         $$"""'[ -r "/proc/$2/fd/3" ] || { echo "{{ProcInputUnavailable}}" >&2; exit 1; }; """
         + """echo "$1 began"; exec sh -c "$0" "$1" <"/proc/$2/fd/3" >"/proc/$2/fd/4" 2>"/proc/$2/fd/5" 3<&- 4>&- 5>&-'""";
 
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
 
-    // The loop of a reusable root shell. Each script runs in its own process, with the script's unique marker as an argument. Inputs that a
-    // script leaves unread are skipped, never executed. The loop exits if a script arrives incomplete. The loop also accepts no script
-    // after five seconds on the host's clock, regardless of what happens to the workstation.
+    // The loop that lets one root shell run several scripts. Each script runs in its own process, with the script's unique marker as an
+    // argument. Input lines that a script leaves unread are skipped, never executed. The loop exits if a script arrives incomplete. It also
+    // exits if a script arrives five seconds or more after the first one, measured on the host.
     private const string Turns = PosixShell.Uptime + $$"""
         began=
         while read -r turn; do

@@ -32,7 +32,9 @@ internal static class RemoteText
         return text.Length == 0 ? "no message" : text.Length <= MaximumCharacters ? text : "…" + text[^MaximumCharacters..];
     }
 
-    /// <summary>Returns the last distinct lines, joined as in <see cref="LastLines"/>; empty if there are no lines.</summary>
+    /// <summary>
+    /// Removes duplicate lines, and returns the last <paramref name="most"/> lines joined by semicolons; empty if there are no lines.
+    /// </summary>
     public static string LastDistinct(IEnumerable<string> lines, int most)
     {
         string[] last = [.. lines.Reverse().Distinct(StringComparer.Ordinal).Take(most).Reverse()];

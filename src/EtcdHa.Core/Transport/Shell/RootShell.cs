@@ -8,13 +8,13 @@ namespace EtcdHa.Core.Transport.Shell;
 /// do. The shell ends one second after its last script, or when a script is stopped. The shell accepts scripts for at most five seconds.
 /// </summary>
 /// <param name="marker">The unique word that identifies the first script. The same word identifies the shell's process on the host.</param>
-[SuppressMessage("Design", "CA1001", Justification = "Its token source has no timer and no wait handle.")]
+[SuppressMessage("Design", "CA1001", Justification = "The CancellationTokenSource has no timer or wait handle to dispose of.")]
 internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string marker)
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
-    // How long the shell is reused. The host accepts scripts for five seconds, counted in whole seconds, so stop at four to avoid a
-    // rejection.
+    // How long a root shell is reused for further scripts. The shell on the host rejects scripts after five seconds, but it counts only
+    // whole seconds. Four seconds is therefore the safe limit.
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
@@ -26,8 +26,8 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     public string Marker => marker;
 
     /// <summary>
-    /// Whether the shell was ended because its first response was incomplete after one second. Some login shells discard standard error, or
-    /// buffer output until the command exits.
+    /// Whether this root shell was closed because the response to its first script was still incomplete after one second. This happens with
+    /// login shells that discard standard error, or that buffer output until the command exits.
     /// </summary>
     public bool WasLate { get; private set; }
 

@@ -15,10 +15,10 @@ internal sealed class SshDialogue
     /// <summary>Creates a dialogue that sends the given input once, and then closes the command's input.</summary>
     public static SshDialogue Of(ReadOnlyMemory<byte> input) => new() { _question = input, _isEnded = true };
 
-    /// <summary>Sends the next request to the command's input. Discards the output of earlier requests.</summary>
-    /// <param name="lastWord">The terminator. The response is complete when both output streams have printed it.</param>
-    /// <returns>A task that completes when the response is complete, and never if the command exits first. Null if the input is already
-    /// closed, in which case nothing was sent.</returns>
+    /// <summary>Writes the next request to the remote command's standard input. Discards the output of earlier requests.</summary>
+    /// <param name="lastWord">The end marker. The response is complete when the marker has appeared on both stdout and stderr.</param>
+    /// <returns>A task that completes when the response is complete. The task never completes if the command exits first. The result is
+    /// null, and nothing is sent, if the standard input is already closed.</returns>
     public Task? Send(ReadOnlyMemory<byte> question, byte[] lastWord)
     {
         lock (_lock)

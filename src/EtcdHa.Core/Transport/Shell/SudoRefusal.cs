@@ -5,8 +5,8 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <summary>Determines why sudo refused to run a command, from its messages under LC_ALL=C (sudo 1.8 and 1.9, and sudo-rs).</summary>
 internal static class SudoRefusal
 {
-    // The first match wins. A missing terminal also prints a password message, and a locked account also prints a wrong-password message,
-    // so the terminal and account entries come before those password entries.
+    // Maps sudo's error messages to error IDs. The first match wins, so the order matters: sudo also prints a password message when the
+    // terminal is missing or the account is locked. The terminal and account entries therefore come before the password entries.
     private static readonly (string Message, EtcdError? Id)[] Refusals =
     [
         ("account is locked", EtcdError.SudoAccountRejected),

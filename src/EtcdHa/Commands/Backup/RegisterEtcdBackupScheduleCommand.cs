@@ -38,8 +38,8 @@ namespace EtcdHa.Commands;
 public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 {
     /// <summary>
-    /// The time between backups, such as 1h or 6h. The timers of the hosts are staggered within the interval, and each can be delayed by up
-    /// to one twelfth of it.
+    /// The time between backups, such as 1h or 6h. The hosts' timers fire at different times within the interval. Each timer also has a
+    /// random delay of up to one twelfth of the interval.
     /// </summary>
     [Parameter, DurationTransformation, ArgumentCompleter(typeof(BackupIntervalCompleter))]
     [PSDefaultValue(Help = "from the topology, or 6h")]

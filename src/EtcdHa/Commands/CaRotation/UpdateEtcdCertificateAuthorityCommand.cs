@@ -88,8 +88,8 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     public SwitchParameter Undo { get; set; }
 
     /// <summary>
-    /// The IP addresses of etcd clients whose certificates you update yourself. Each must trust the new CA (with -Undo, the old CA) and
-    /// have a certificate from it.
+    /// The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a
+    /// certificate that the new CA signed. With -Undo, the same applies to the old CA.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     public IPAddress[] KnownClient { get; set; } = [];

@@ -14,8 +14,8 @@ namespace EtcdHa.Commands;
 /// <summary>Lists the certificates of a cluster, when they expire, and any problems with them.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one row for each certificate and location, sorted by expiration date. It checks the staging folder, the files
-/// on the hosts, and the files that API servers use for etcd. On the hosts, it reads the paths in the kubeadm guide or the paths that etcd
-/// is configured to use.</para>
+/// on the hosts, and the files that API servers use for etcd. On the hosts, it reads the paths that etcd is configured to use, or else
+/// kubeadm's default paths.</para>
 /// <para>It also checks the certificates that each member presents on its client port and peer port. If the workstation cannot reach these
 /// ports, the cmdlet connects through SSH.</para>
 /// <para>The API servers are those on the topology's control plane hosts. If the topology lists none, a warning says that their certificate

@@ -41,7 +41,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
     [TopologyTransformation]
     public EtcdTopology? Topology { get; set; }
 
-    /// <summary>Replaces a different CA in the staging folder.</summary>
+    /// <summary>Replaces the CA in the staging folder if that CA differs from the one that you import.</summary>
     [Parameter]
     public SwitchParameter ReplaceCa { get; set; }
 

@@ -85,7 +85,7 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
 
     private protected override string Activity => "Copying client files";
 
-    // Each cluster uses one client certificate: that of the first selected member.
+    // Run once per cluster, not once per member, because only the client certificate of the first selected member is copied.
     private protected override bool IsPerTopology => true;
 
     // Check the members' hosts first, because only they can show whether the CA in the staging folder is still the cluster's CA.

@@ -43,8 +43,8 @@ namespace EtcdHa.Commands;
 public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
 {
     /// <summary>
-    /// The member whose API server client certificate is copied. Any member's certificate works. A control plane host that is also a member
-    /// keeps its own certificate.
+    /// The member whose copy of the API server's client certificate is sent to the control plane hosts. Any member can be used. A control
+    /// plane host that is also a member keeps its own certificate.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member")]
     [ArgumentCompleter(typeof(MemberCompleter))]

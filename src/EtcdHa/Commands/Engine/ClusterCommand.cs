@@ -16,7 +16,8 @@ public abstract class ClusterCommand : SshCommand
 
     private protected abstract string Activity { get; }
 
-    // These cmdlets ask for one confirmation of the whole cluster's plan, so they have no confirmation text for each member.
+    // Always null: a cmdlet that works on whole clusters asks for one confirmation per cluster, so it needs no confirmation text per
+    // member.
     private protected sealed override string? Effect => null;
 
     private protected override StagingUse Staging => StagingUse.Needed;
@@ -40,7 +41,7 @@ public abstract class ClusterCommand : SshCommand
             }
             catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && clusters.Length > 1)
             {
-                // The error is non-terminating, because it does not affect the other clusters.
+                // Report this cluster's failure as a non-terminating error, so that the remaining clusters are still processed.
                 failed++;
                 pipeline.WriteError(ErrorRecords.From(e, topology, topology.ToString()));
             }
@@ -55,6 +56,6 @@ public abstract class ClusterCommand : SshCommand
     /// <summary>Processes one cluster. Runs on the thread pool.</summary>
     private protected abstract Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken);
 
-    /// <summary>Returns the object to write after all clusters, or null.</summary>
+    /// <summary>Returns an object to write to the pipeline after all clusters have been processed; null to write nothing.</summary>
     private protected virtual object? FinalResult(int failedClusters) => null;
 }

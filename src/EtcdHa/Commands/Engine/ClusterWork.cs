@@ -89,7 +89,9 @@ internal sealed class ClusterWork(
         },
     };
 
-    /// <summary>Waits for the task. After an error or Ctrl+C, records in the hosts' journals that the command failed.</summary>
+    /// <summary>
+    /// Waits for the command's work to finish. After an error or Ctrl+C, records in the hosts' journals that the command failed.
+    /// </summary>
     public async Task FinishAsync(Task work)
     {
         try
@@ -104,7 +106,8 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>
-    /// Combines the identity of this cmdlet execution with its log. An SSH session needs this object before it may change its host.
+    /// Creates the <see cref="HostRun"/>, which holds the identity and the log of this cmdlet execution. An SSH session may change its host
+    /// only if it has a <see cref="HostRun"/>.
     /// </summary>
     public HostRun RunOf(RunIdentity identity) => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning));
 
@@ -174,7 +177,7 @@ internal sealed class ClusterWork(
         }
         finally
         {
-            // A client that cannot be closed must not keep the hosts locked.
+            // Close the SSH sessions even if closing the etcd client failed. Otherwise, the hosts would stay locked.
             await Hosts.DisposeAsync();
         }
     }

@@ -90,7 +90,9 @@ public abstract class HostCommand : SshCommand
         }
     }
 
-    /// <summary>Prepares or refuses the work on a host before the connection is opened. Runs on the thread pool.</summary>
+    /// <summary>
+    /// Lets a cmdlet prepare for one host before the SSH connection is opened. Throw to refuse the host. Runs on the thread pool.
+    /// </summary>
     private protected virtual void Prepare(MemberWork work)
     {
     }
@@ -98,6 +100,6 @@ public abstract class HostCommand : SshCommand
     /// <summary>Processes one host. Runs on the thread pool.</summary>
     private protected abstract Task RunAsync(MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken);
 
-    /// <summary>Returns the object to write after all hosts, or null.</summary>
+    /// <summary>Returns an object to write to the pipeline after all hosts have been processed, or null to write nothing.</summary>
     private protected virtual object? FinalResult(int failedHosts) => null;
 }

@@ -77,7 +77,7 @@ public abstract class MemberCommand : AsyncCmdlet
     {
     }
 
-    /// <summary>Collects the other parameter values of the current input object.</summary>
+    /// <summary>Called for each pipeline input object, so that a derived cmdlet can save the values of its own parameters.</summary>
     private protected virtual void Collect()
     {
     }
@@ -148,7 +148,8 @@ public abstract class MemberCommand : AsyncCmdlet
             return known.Resolved;
         }
 
-        // PowerShell can set the properties of an immutable record, so validate the object in the same way as a file.
+        // Validate a topology object as strictly as a topology file, because PowerShell lets users modify the properties of an immutable
+        // record.
         TopologyRules.Validate(topology);
         EtcdTopology resolved =
             Staging == StagingUse.None ? RecordedFields.FromFile(topology, staging) : RecordedFields.Resolve(topology, staging);

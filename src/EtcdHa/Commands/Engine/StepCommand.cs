@@ -6,7 +6,7 @@ using EtcdHa.Errors;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The base class of cmdlets that perform one step of the kubeadm guide and are chained in a pipeline. Unlike
+/// The base class of cmdlets that perform one step of the kubeadm HA etcd guide and are chained in a pipeline. Unlike
 /// <see cref="ProcedureCommand"/>, such a cmdlet writes one result per host, and a non-terminating error for each failed host. The next
 /// cmdlet in the pipeline then continues with the remaining hosts.
 /// </summary>
@@ -21,12 +21,13 @@ public abstract class StepCommand : ClusterCommand
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
     /// <summary>
-    /// Whether the cmdlet calls ShouldProcess for its whole plan. If false, it asks only before it disrupts a running etcd.
+    /// Whether the cmdlet calls ShouldProcess for its whole plan. If false, the cmdlet asks for confirmation only before it stops or
+    /// restarts a running etcd.
     /// </summary>
     private protected virtual bool ConfirmsPlan => true;
 
-    // Postpone the safety checks to ConnectAsync, which runs after the confirmation. With -WhatIf, or if a local file is missing, the
-    // cmdlet then connects to no host.
+    // Do nothing here: ConnectAsync runs the safety checks later, after the user has confirmed the changes. As a result, the cmdlet
+    // connects to no host if -WhatIf is set or a local file is missing.
     private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Runs the safety checks of <see cref="ClusterGuard"/>, which open the first connections to the hosts.</summary>

@@ -78,7 +78,9 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>Updates the topology's file and its existing staging folder from the hosts.</summary>
+    /// <summary>
+    /// Reads the cluster's current state from the hosts, and updates the topology file and the existing staging folder to match.
+    /// </summary>
     [Parameter(ParameterSetName = OfTopology)]
     public SwitchParameter Refresh { get; set; }
 
@@ -214,8 +216,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         }
     }
 
-    // Creates a one-member topology for the first host. Its fingerprint and secrets apply only to that host; its other SSH settings apply
-    // to all hosts.
+    // Creates a one-member topology for the host that the user specified. The host key fingerprint and the secrets of the SSH target apply
+    // only to that host. The remaining SSH settings become the defaults for all hosts.
     private static EtcdTopology KnownOf(EtcdSshTarget target, string? userName) => new()
     {
         KubernetesVersion = "",

@@ -7,10 +7,10 @@ namespace EtcdHa.Commands;
 /// <summary>Detects configuration drift by comparing the hosts and the running cluster with the topology.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one row for each difference, and nothing if there is none. It changes nothing.</para>
-/// <para>It compares the files in the kubeadm guide, with their owners and modes; the certificates (names, CA and expiration date) and
-/// their keys; the kubelet drop-in, configuration and unit; each flag and the image in the manifest; other files in the manifest folder;
-/// the flags of the running etcd process; and the member names, peer URLs and cluster ID. It also compares image digests between hosts, if
-/// crictl, ctr, podman or docker reports them.</para>
+/// <para>It compares the files in the kubeadm HA etcd guide, with their owners and modes; the certificates (names, CA and expiration date)
+/// and their keys; the kubelet drop-in, configuration and unit; each flag and the image in the manifest; other files in the manifest
+/// folder; the flags of the running etcd process; and the member names, peer URLs and cluster ID. It also compares image digests between
+/// hosts, if crictl, ctr, podman or docker reports them.</para>
 /// <para>Files in the staging folder are also compared. Without a staging folder, certificates are checked against the CA on the
 /// hosts.</para>
 /// <para>During a CA rotation (Update-EtcdCertificateAuthority), a warning shows the current phase. Files that match that phase are not
@@ -45,7 +45,7 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
-    /// <summary>Skips the comparison with the member list of the running cluster.</summary>
+    /// <summary>Does not compare the topology's members with the member list of the running cluster.</summary>
     [Parameter]
     public SwitchParameter SkipMembership { get; set; }
 

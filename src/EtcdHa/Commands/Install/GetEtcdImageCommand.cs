@@ -124,7 +124,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
 
     private void Write(EtcdTopology topology, object target)
     {
-        // The error is non-terminating, so that the other versions are still returned.
+        // An error for one Kubernetes version is non-terminating, so that the images of the other requested versions are still returned.
         this.Attempt(target, () =>
         {
             if (All)

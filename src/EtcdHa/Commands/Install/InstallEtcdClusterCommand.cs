@@ -35,8 +35,8 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     /// <summary>
     /// Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error
     /// that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its
-    /// member ID and cluster ID are the expected ones. Data that the cluster token identifies as the member's own is always used. No data
-    /// is deleted.
+    /// member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's
+    /// own, the data is always used. No data is deleted.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
@@ -56,9 +56,9 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     public SwitchParameter SkipHostCheck { get; set; }
 
     /// <summary>
-    /// Changes initial-cluster-state from new to existing on every member that still has new, with one restart each. A new cluster is
-    /// installed with new, as in the kubeadm guide. With that value, a majority of members that lose their data at the same time would
-    /// start an empty cluster. This switch has no effect while a new cluster is being installed.
+    /// Changes each member's initial-cluster-state from 'new' to 'existing', which restarts that member once. A cluster is installed with
+    /// 'new', as in the kubeadm HA etcd guide. With 'new', the members would start an empty cluster if a majority of them lost their data
+    /// at the same time. This switch has no effect while a new cluster is being installed.
     /// </summary>
     [Parameter]
     public SwitchParameter DisableBootstrap { get; set; }

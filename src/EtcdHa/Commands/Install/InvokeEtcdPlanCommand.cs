@@ -120,7 +120,7 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
             }
             catch (Exception e) when (e is EtcdHaException or ProcedureFailedException && _plans.Count > 1)
             {
-                // The error is non-terminating, because the other plans are for other clusters.
+                // Report this plan's failure as a non-terminating error, so that the plans for the remaining clusters still run.
                 pipeline.WriteError(ErrorRecords.From(e, plan, plan.Topology.ToString()));
             }
         }

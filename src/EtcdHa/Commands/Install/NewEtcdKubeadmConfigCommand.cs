@@ -7,8 +7,8 @@ namespace EtcdHa.Commands;
 
 /// <summary>Creates a kubeadm configuration file for each member in the staging folder.</summary>
 /// <remarks>
-/// <para>The cmdlet writes MEMBER/kubeadmcfg.yaml with the content that the kubeadm guide shows. The same topology always produces the same
-/// file. A file that is up to date is not changed.</para>
+/// <para>The cmdlet writes MEMBER/kubeadmcfg.yaml with the content that the kubeadm HA etcd guide shows. The same topology always produces
+/// the same file. A file that is up to date is not changed.</para>
 /// <para>The cmdlet also saves the topology, including its initial-cluster-token, as topology.yaml. If the token was generated and the
 /// folder already has one, the folder's token is used. The result contains the topology with that token, so pipe it to the next
 /// step.</para>
@@ -35,7 +35,7 @@ namespace EtcdHa.Commands;
 public sealed class NewEtcdKubeadmConfigCommand : MemberCommand
 {
     /// <summary>
-    /// Writes only ClusterConfiguration, as the kubeadm guide did for v1beta1 and v1beta2. That format has a bug: without
+    /// Writes only ClusterConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug: without
     /// InitConfiguration, kubeadm uses the name and address of the machine that it runs on, so every member's certificates name HOST0
     /// (kubernetes/website#31287).
     /// </summary>

@@ -8,12 +8,12 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Verifies the files and certificates that the kubeadm guide requires on every host.</summary>
+/// <summary>Verifies the kubeadm configuration, certificates and keys that each member needs on its host.</summary>
 /// <remarks>
 /// <para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct mode. Certificates must
 /// chain to the host's CA, have the correct names and usages, and be currently valid. Each key must match its certificate.</para>
-/// <para>The certificates directory must contain no other files, especially no unexpected CA key. Files in the staging folder are also
-/// compared. Private keys stay on the host.</para>
+/// <para>The certificates directory must contain no other files, especially no unexpected CA key. The files on the hosts are also compared
+/// with their copies in the staging folder. Private keys stay on the host.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -43,7 +43,8 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
     private protected override string Activity => "Checking member files";
     private protected override string? Effect => null;
 
-    // Without this check, a mistyped staging path would silently skip the comparison.
+    // Require that the staging folder exists. Otherwise, a mistyped path would silently skip the comparison of the hosts' files with that
+    // folder.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override async Task RunAsync(

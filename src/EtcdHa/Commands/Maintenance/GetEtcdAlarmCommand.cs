@@ -16,7 +16,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdAlarm))]
 public sealed class GetEtcdAlarmCommand : ClusterCommand
 {
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Getting alarms";

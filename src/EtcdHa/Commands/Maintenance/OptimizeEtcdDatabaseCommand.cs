@@ -49,7 +49,8 @@ public sealed class OptimizeEtcdDatabaseCommand : ProcedureCommand
     public SwitchParameter Offline { get; set; }
 
     /// <summary>
-    /// The pause between members, which lets delayed clients catch up. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// The pause after defragmenting one member and before the next. It lets clients that were delayed catch up. Specify a duration such as
+    /// 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(0, 3600)]
     public TimeSpan Pause { get; set; } = TimeSpan.FromSeconds(30);

@@ -57,8 +57,8 @@ public sealed class TestEtcdHostCommand : SshCommand
     public EtcdManifestGenerator Generator { get; set; } = EtcdManifestGenerator.Native;
 
     /// <summary>
-    /// Specifies how the installation will handle data that an earlier member left on a host. Data that will be moved aside or adopted is
-    /// not an error.
+    /// Specifies how you will let Install-EtcdCluster handle etcd data that an earlier member left on a host. With MoveAside or Adopt, data
+    /// that the installation will move aside or adopt is not reported as an error.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }

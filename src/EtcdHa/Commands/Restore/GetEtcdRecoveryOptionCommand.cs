@@ -8,12 +8,12 @@ namespace EtcdHa.Commands;
 /// Lists the disaster recovery options for a cluster that has lost members or its quorum, and the data that each option loses.
 /// </summary>
 /// <remarks>
-/// <para>The best option is listed first. Starting a host or its kubelet again loses no data, so it always comes first. The data on the
-/// members' hosts and the snapshots in -BackupPath follow.</para>
-/// <para>The Command property has the command to run. For members that Stop-EtcdMember stopped, use Start-EtcdMember instead. The cmdlet
-/// changes nothing.</para>
+/// <para>The best option is listed first. Starting a host or its kubelet again loses no data, so it always comes first. The next options
+/// restore the data on a member's host or a snapshot in -BackupPath.</para>
+/// <para>The Command property of each option has the command to run. For members that Stop-EtcdMember stopped, use Start-EtcdMember
+/// instead. The cmdlet changes nothing.</para>
 /// <para>The revision, Raft index and term are read from each database, even if etcd is not running. The newest data comes first. A
-/// snapshot whose members had other addresses is listed last and is not offered as an option.</para>
+/// snapshot whose member addresses differ from the topology is listed last, for information only.</para>
 /// <para>See about_EtcdHa_DisasterRecovery.</para>
 /// </remarks>
 /// <example>
@@ -31,7 +31,7 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
     [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
     public string[] BackupPath { get; set; } = [];
 
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Finding recovery options";

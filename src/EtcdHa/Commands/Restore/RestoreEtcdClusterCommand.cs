@@ -90,8 +90,8 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     public SwitchParameter SkipHashCheck { get; set; }
 
     /// <summary>
-    /// Accepts a snapshot of another cluster. A snapshot counts as another cluster's if none of its members has an address in the topology.
-    /// Also accepts a staging folder that belongs to another cluster.
+    /// Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot is considered to belong to another cluster if
+    /// none of the member addresses stored in it is in the topology.
     /// </summary>
     [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
     public SwitchParameter AllowForeignSnapshot { get; set; }
@@ -115,7 +115,8 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.Restore, [.. members.Where(member => !LostMember.Contains(member.Name))]);
 
-    // The restored cluster gets a new initial-cluster-token, so the staging folder's token does not have to match the topology.
+    // Do not check that the staging folder's initial-cluster-token matches the topology, because the restored cluster gets a new token
+    // anyway.
     private protected override StagingUse Staging => StagingUse.None;
 
     private protected override void Collect()
@@ -131,7 +132,8 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 
     private protected override Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members) => new RestoreProcedure(
         context,
-        // Join the values again: a cluster without a name is identified as infra0,infra1,infra2, which PowerShell splits into an array.
+        // Join the -ClusterName values with commas. An unnamed cluster is identified by its member names, such as infra0,infra1,infra2, and
+        // PowerShell splits that argument into an array.
         new(string.Join(',', ClusterName))
         {
             SnapshotPath = _snapshotPath,

@@ -36,7 +36,7 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
     [Parameter]
     public SwitchParameter NoSchema { get; set; }
 
-    /// <summary>Updates an existing file that describes another topology.</summary>
+    /// <summary>Updates the file even if it already exists and describes a different topology.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 

@@ -30,7 +30,9 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdMember))]
 public sealed class NewEtcdMemberCommand : PSCmdlet
 {
-    /// <summary>An object whose properties provide the other parameters, such as a row from Import-Csv.</summary>
+    /// <summary>
+    /// A piped object, such as a row from Import-Csv. Its properties supply the values of parameters such as -Name and -Address.
+    /// </summary>
     [Parameter(ValueFromPipeline = true, DontShow = true)]
     public PSObject? InputObject { get; set; }
 
@@ -119,7 +121,8 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
         this.Require(Name, () => WriteObject(TopologyRules.ValidateMember(member)));
     }
 
-    // PowerShell silently skips a property that it cannot convert for its parameter, so the default would be used instead.
+    // Throws if a property of the piped object, such as a CSV column, cannot be converted to its parameter's type. PowerShell would
+    // silently ignore that property and use the parameter's default.
     private void RefuseUnreadColumns()
     {
         foreach (ParameterMetadata parameter in MyInvocation.MyCommand.Parameters.Values)

@@ -60,7 +60,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "the newest version verified against kubeadm")]
+    [PSDefaultValue(Help = "the newest Kubernetes version for which EtcdHa was tested against kubeadm")]
     public string? KubernetesVersion { get; set; }
 
     /// <summary>
@@ -69,7 +69,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubeadmApiVersionCompleter))]
-    [PSDefaultValue(Help = "the newest that the Kubernetes version supports")]
+    [PSDefaultValue(Help = "the newest kubeadm API version that the Kubernetes version supports")]
     public string? KubeadmApiVersion { get; set; }
 
     /// <summary>The image repository. The image is REPOSITORY/etcd:TAG. The default is kubeadm's repository, registry.k8s.io.</summary>
@@ -77,7 +77,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public string? ImageRepository { get; set; }
 
     /// <summary>The exact etcd image tag. The default is the tag that kubeadm uses for the Kubernetes version.</summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "kubeadm's tag for the Kubernetes version")]
+    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the etcd image tag that kubeadm uses for the Kubernetes version")]
     [ArgumentCompleter(typeof(ImageTagCompleter))]
     public string? ImageTag { get; set; }
 

@@ -26,7 +26,7 @@ public sealed class GetEtcdStagingCommand : PSCmdlet
     /// <summary>The staging folders. Wildcards are allowed. The default is all staging folders in the current location.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("PSPath")]
-    [SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "all in the current location")]
+    [SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "all staging folders in the current location")]
     public string[]? StagingPath { get; set; }
 
     /// <inheritdoc/>

@@ -77,7 +77,8 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
         {
             this.Attempt(given, () =>
             {
-                // A missing path is an error. Otherwise the user would think that keys were removed while they still exist elsewhere.
+                // Fail if the staging folder does not exist. Otherwise, after a wrong path, the user would think that the private keys were
+                // removed.
                 FilePaths.Existing(this, given, literal: true);
                 if (ShouldProcess(path, effect))
                 {

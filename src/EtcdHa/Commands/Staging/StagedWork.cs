@@ -3,12 +3,12 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Initializes the staging folder for a cmdlet that may be the first to use it.</summary>
+/// <summary>Initializes the staging folder, for cmdlets that can run before the folder exists.</summary>
 internal static class StagedWork
 {
     /// <summary>
-    /// Enumerates the members cluster by cluster. Before it returns a cluster's members, it gives the topology an initial-cluster-token and
-    /// saves the topology in the staging folder.
+    /// Enumerates the members, grouped by cluster. For each cluster, this method first makes sure that the topology has an
+    /// initial-cluster-token, and saves the topology in the staging folder.
     /// </summary>
     /// <returns>The members, cluster by cluster, with the topology that has the token.</returns>
     public static IEnumerable<MemberWork> Begin(IReadOnlyList<MemberWork> members, CancellationToken cancellationToken)

@@ -6,9 +6,9 @@ internal enum StagingUse
     /// <summary>The cmdlet uses the staging folder for comparisons if the folder exists, and also works without it.</summary>
     IfPresent,
 
-    /// <summary>The cmdlet reads or writes the folder, which must belong to only one cluster.</summary>
+    /// <summary>The cmdlet reads or writes the staging folder, so that folder must not be shared with another cluster.</summary>
     Needed,
 
-    /// <summary>The cmdlet does not require the folder to belong to the cluster.</summary>
+    /// <summary>The cmdlet does not check that the staging folder belongs to the cluster.</summary>
     None,
 }

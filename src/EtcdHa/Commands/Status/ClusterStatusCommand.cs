@@ -67,7 +67,8 @@ public abstract class ClusterStatusCommand : SshCommand
             pipeline.Attempt(folder, () => backups.AddRange(BackupFiles.FindIn(folder)));
         }
 
-        // Use a separate pool. The pipeline's connections stay open until it ends, and there could be thousands.
+        // Use a separate SSH connection pool that closes idle connections. The pipeline's shared pool keeps connections open until the
+        // pipeline ends, and querying many clusters could open thousands.
         using var connections = new SshConnectionPool(keepsIdle: false);
         ISshConnector ssh = connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
         ClusterStatusReader ReaderOf(EtcdTopology topology) => new(

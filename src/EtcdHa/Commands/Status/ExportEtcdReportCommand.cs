@@ -179,8 +179,8 @@ public sealed class ExportEtcdReportCommand : PlanCommand
             cancellationToken);
         files.Write(report, withSchema: !NoSchema);
 
-        // Say that the report was written. After an error about an unreachable host, the operator could otherwise assume that the export
-        // failed.
+        // If the report lists problems, tell the user that it was still written. After an error about an unreachable host, the user could
+        // otherwise assume that the export failed.
         if (report.Summary.Findings.Count(finding => finding.Severity == ReportSeverity.Problem) is > 0 and int problems)
         {
             cluster.Pipeline.WriteWarning(
@@ -197,7 +197,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         }
     }
 
-    // Returns null if there is no client certificate. The report is then written without a health check.
+    // Returns the client certificate for the health check, or null if there is none. Without one, the report has no health check.
     private EtcdClientCredentials? Credentials(ClusterWork cluster, out string? problem)
     {
         problem = null;

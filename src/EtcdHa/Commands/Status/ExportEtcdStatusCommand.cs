@@ -75,7 +75,8 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
         (string text, int exitCode) = StatusReport.For(Format, _clusters);
         if (Path is null)
         {
-            // Return a plain string, because a format view would wrap its lines.
+            // Return the status as a plain string instead of a custom type, because PowerShell's formatting would wrap the long lines of a
+            // custom type.
             var output = new PSObject(text);
             output.Properties.Add(new PSNoteProperty("ExitCode", exitCode));
             WriteObject(output);

@@ -34,7 +34,7 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
         ClusterView view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
         if (view.Hosts.Count < cluster.Topology.Members.Count)
         {
-            // Observe again, because an SSH login can take longer than one observation.
+            // Some hosts have not responded yet, so query the cluster once more. An SSH login can take longer than the first query waits.
             view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
         }
 

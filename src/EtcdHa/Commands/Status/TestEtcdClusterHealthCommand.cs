@@ -181,8 +181,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         { StagingPath = work.StagingPath };
     }
 
-    // Saves the ID of a newly installed cluster in its topology. This cmdlet is the last step of the kubeadm guide, so it is the first to
-    // see the new cluster healthy.
+    // Saves the cluster ID of a newly installed cluster in its topology. This cmdlet saves the ID because the health check is the last step
+    // of an installation, and the first step that sees the new cluster healthy.
     private void RecordFirstBuilds(IEnumerable<EtcdEndpointHealth> rows, IPipeline pipeline)
     {
         foreach (IGrouping<(EtcdTopology?, string?), EtcdEndpointHealth> cluster in rows.GroupBy(row => (row.Topology, row.StagingPath)))
@@ -196,7 +196,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             }
             catch (EtcdHaException e)
             {
-                // This is not an error, because a monitoring job may have only read access to the topology and the staging folder.
+                // Failing to record the cluster ID is not an error, because a monitoring job may have only read access to the topology file
+                // and the staging folder.
                 pipeline.WriteVerbose($"The cluster ID was not recorded: {e.Message}");
             }
         }
@@ -208,8 +209,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             ? member.SshTarget ?? new EtcdSshTarget(member.Address, From!.Port, From.UserName)
             : From;
 
-    // Adds warnings about cluster IDs that differ from the ID computed from the topology. Skipped for a generated initial-cluster-token
-    // without a staging folder, because only the folder knows the cluster's real token.
+    // Adds a warning to each health result whose cluster ID differs from the ID computed from the topology. No warnings are added if the
+    // topology's initial-cluster-token was generated and no staging folder is used, because the cluster's real token is then unknown.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows

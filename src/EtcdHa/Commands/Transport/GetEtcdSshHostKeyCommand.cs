@@ -65,7 +65,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 
-    /// <summary>Collects the hosts.</summary>
+    /// <summary>Collects the hosts from the pipeline, so that their SSH host keys can be read later.</summary>
     protected override void ProcessRecord()
     {
         if (ParameterSetName == OfCluster)

@@ -14,7 +14,10 @@ internal static class SshParameters
     public static bool? Given(PSCmdlet cmdlet, SwitchParameter value, string name) =>
         cmdlet.MyInvocation.BoundParameters.ContainsKey(name) ? value.IsPresent : null;
 
-    /// <summary>Makes an agent path absolute. Returns none, SSH_AUTH_SOCK, $NAME and Windows pipe names unchanged.</summary>
+    /// <summary>
+    /// Makes the path of an ssh-agent socket absolute. Windows pipe names and the values <c>none</c>, <c>SSH_AUTH_SOCK</c> and <c>$NAME</c>
+    /// are returned unchanged.
+    /// </summary>
     /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
     public static string? Agent(PSCmdlet cmdlet, string? agent) =>
         agent is null || agent is "SSH_AUTH_SOCK" || agent.StartsWith('$') || agent.StartsWith(@"\\.\", StringComparison.Ordinal) ? agent

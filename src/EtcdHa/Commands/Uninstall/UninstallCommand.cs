@@ -18,7 +18,7 @@ public abstract class UninstallCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    // The staging folder is optional, because uninstalling only renames files on the hosts.
+    // The staging folder is optional, because uninstalling copies nothing to the hosts. It only renames files there.
     private protected sealed override StagingUse Staging => StagingUse.IfPresent;
 
     private protected sealed override OperationSettings Limits => new()

@@ -33,7 +33,7 @@ public sealed class UninstallEtcdClusterCommand : UninstallCommand
     [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Uninstalling the cluster";

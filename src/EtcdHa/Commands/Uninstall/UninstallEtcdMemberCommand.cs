@@ -6,11 +6,11 @@ namespace EtcdHa.Commands;
 
 /// <summary>Uninstalls members from their hosts without deleting their data or changing the member list.</summary>
 /// <remarks>
-/// <para>The cmdlet moves the manifest out of the manifest folder and waits for etcd to exit. It then renames the kubelet drop-in and
-/// configuration, the certificates in the kubeadm guide, kubeadmcfg.yaml and the data directory with a UTC time stamp, and restarts the
-/// kubelet. It also cleans up a partial installation. A second run reports Unchanged.</para>
-/// <para>The timer of Register-EtcdBackupSchedule is removed, but the backups stay on the host. The topology keeps the schedule, so
-/// Install-EtcdCluster and Restore-EtcdCluster install the timer again.</para>
+/// <para>The cmdlet moves the manifest out of the manifest folder and waits for etcd to exit. It then adds a UTC time stamp to the names of
+/// the kubelet drop-in and configuration, the etcd certificates, kubeadmcfg.yaml and the data directory. Finally, it restarts the kubelet.
+/// It also cleans up a partial installation. A second run reports Unchanged.</para>
+/// <para>The backup timer that Register-EtcdBackupSchedule installed is removed, but the backups stay on the host. The topology keeps the
+/// schedule, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</para>
 /// <para>The cmdlet first inspects all hosts and transfers the leadership if necessary. Without -AllowQuorumLoss, it refuses to continue if
 /// the cluster would lose its quorum or too few other members can be queried. The cluster size does not change. To remove a member from the
 /// cluster, use Remove-EtcdMember.</para>

@@ -91,7 +91,7 @@ public sealed class KubeadmConfigImportTests
     [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://10.0.0.6:2379, http://127.0.0.1:2379", "also includes http://127.0.0.1:2379.")]
     [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://localhost:2379,https://10.0.0.6:2379", "also includes https://localhost:2379.")]
     [InlineData("value: new", "value: existing", "only on a member's first start")]
-    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0", "uses the values from initial-cluster")]
+    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0", "name and address from initial-cluster")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1", "is treated as v1.36.3")]
     [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9", "is treated as v1.36.3")]
     public void B14_B15_B18_What_people_have_and_a_topology_has_not_is_a_warning(string page, string theirs, string warning)
@@ -159,7 +159,7 @@ public sealed class KubeadmConfigImportTests
         ValidatedTopology read = Read(text);
 
         Assert.Equal(text, KubeadmConfigWriter.Write(read.Topology, read.Topology.Members[0]));
-        Assert.Contains(read.Warnings, w => w.Contains("etcd uses 'http://127.0.0.1:2391'. Ignored: 'http://127.0.0.1:2381'", StringComparison.Ordinal));
+        Assert.Contains(read.Warnings, w => w.Contains("etcd uses 'http://127.0.0.1:2391'. Ignored values: 'http://127.0.0.1:2381'", StringComparison.Ordinal));
     }
 
     [Fact]

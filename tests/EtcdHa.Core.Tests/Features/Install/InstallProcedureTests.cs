@@ -142,7 +142,7 @@ public sealed class InstallProcedureTests
 
         EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan));
 
-        Assert.Contains("/etc/kubernetes/pki/etcd/peer.crt needed no change, but is now absent: absent", error.Message, StringComparison.Ordinal);
+        Assert.Contains("/etc/kubernetes/pki/etcd/peer.crt needed no change when the plan was created, but is now absent: absent", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -98,9 +98,9 @@ public sealed class HostCheckTests
 
     [Theory]
     [InlineData("inotify|128|20|8192|90", false, "Passed: 128 instances and 8192 watches")]
-    [InlineData("inotify|128|124|8192|90", false, "Warning: fs.inotify.max_user_instances is 128, and root uses 124; the kubelet needs 5 more")]
+    [InlineData("inotify|128|124|8192|90", false, "Warning: fs.inotify.max_user_instances is 128, root already uses 124, and the kubelet needs 5 more")]
     [InlineData("inotify|128|128|8192|90", true, "Passed: 128 instances and 8192 watches")]
-    [InlineData("inotify|128|20|100|90", false, "Warning: fs.inotify.max_user_watches is 100, and the kubelet and systemd watch 90 cgroups each")]
+    [InlineData("inotify|128|20|100|90", false, "Warning: fs.inotify.max_user_watches is only 100, but the kubelet and systemd need 90 watches each, one per cgroup")]
     [InlineData("", false, "Warning: the host did not report its inotify limits")]
     [InlineData("inotify||20||", false, "Warning: the host did not report its inotify limits")]
     public void Inotify(string lines, bool runs, string expected) => Assert.Equal(expected, Only(new InotifyCheck(), lines, runs ? Running : Looping));
@@ -143,7 +143,9 @@ public sealed class HostCheckTests
     private const string Containerd = "kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock\ncontainerd-version|containerd 1.7.24\ncontainerd-config|version = 2\ncontainerd-config|[plugins.\"io.containerd.grpc.v1.cri\".containerd.runtimes.runc.options]\n";
 
     [Theory]
-    [InlineData("containerd-config|SystemdCgroup = true", null, "Passed: the runtime uses systemd, and the kubelet will use the same")]
+    [InlineData(
+        "containerd-config|SystemdCgroup = true", null,
+        "Passed: the container runtime uses the systemd cgroup driver, and the kubelet will use the same")]
     [InlineData("containerd-config|SystemdCgroup = true\nkubelet-driver|systemd", null, "Passed: the kubelet and the runtime both use systemd")]
     [InlineData("containerd-config|SystemdCgroup = false\nkubelet-driver|systemd", null, "Error: the kubelet is configured for systemd, but Containerd uses cgroupfs")]
     [InlineData("kubelet-driver|cgroupfs\nkubelet-driver|systemd", null, "Error: the kubelet is configured for systemd, but Containerd uses cgroupfs")]

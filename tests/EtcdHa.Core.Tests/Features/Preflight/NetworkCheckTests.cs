@@ -110,7 +110,7 @@ public sealed class NetworkCheckTests
     {
         CheckResult?[] results = [Image("a"), Image("b"), null, Image(null), Image("a")];
         Assert.Equal(
-            ["Passed: x", "Warning: x, but its digest is b; other hosts have a", null, "Passed: x", "Passed: x"],
+            ["Passed: x", "Warning: x, but the image digest is b on this host and a on other hosts", null, "Passed: x", "Passed: x"],
             ImageCheck.WarnOnDigestMismatch(results).Select(r => r is null ? null : Line(r)));
 
         static CheckResult Image(string? id) => CheckResult.Pass(EtcdHostCheckKind.Image, "x", id);
@@ -118,14 +118,14 @@ public sealed class NetworkCheckTests
 
     [Theory]
     [InlineData("image|sha256:0123456789012345678901234567890123456789012345678901234567890123 ", "Passed: registry.k8s.io/etcd:3.5.24-0 is present")]
-    [InlineData("image|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet has to pull it before etcd starts")]
+    [InlineData("image|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet has to pull the image before etcd starts")]
     [InlineData("image|\nregistry|0|", "Information: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet will pull it before etcd starts; registry.k8s.io:443 is reachable")]
     [InlineData("image|\nregistry|124|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet, and the host cannot connect directly to registry.k8s.io:443 (no response within 3 s)")]
     [InlineData(
         "image|\nregistry|1|bash: line 1: registry.k8s.io: Name or service not known",
         "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet, and the host cannot connect directly to registry.k8s.io:443 (Name or service not known)")]
-    [InlineData("image|\nregistry|no-tool|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet has to pull it before etcd starts")]
-    [InlineData("", "Warning: the host did not report whether it has the image")]
+    [InlineData("image|\nregistry|no-tool|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet has to pull the image before etcd starts")]
+    [InlineData("", "Warning: the host did not report whether registry.k8s.io/etcd:3.5.24-0 has been pulled")]
     public void Fault25_Image(string answer, string expected)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");

@@ -124,7 +124,7 @@ public sealed class ReportBuilderTests
         Assert.Equal("the disk is full", report.Plan.Steps[2].Error);
         Assert.Equal((new string('7', 64), new string('8', 64)), (report.Plan.Steps[1].Before!.Sha256, report.Plan.Steps[1].After.Sha256));
         Assert.Equal(("Partial", "infra1: the disk is full", 40d), (report.Run!.Outcome, report.Run.Reason, report.Run.DurationSeconds!.Value));
-        Assert.Contains(report.Summary.Findings, f => f is { Severity: ReportSeverity.Problem, Text: "the outcome of the run is Partial: infra1: the disk is full" });
+        Assert.Contains(report.Summary.Findings, f => f is { Severity: ReportSeverity.Problem, Text: "the outcome of running the plan is Partial: infra1: the disk is full" });
         Assert.DoesNotContain("hunter2", ReportJson.Write(report) + ReportHtml.Write(report), StringComparison.Ordinal);
     }
 }

@@ -477,7 +477,7 @@ public sealed class TopologyRulesTests
         string warning = Assert.Single(Accepted(t => Twice(t) with { ImageTag = "3.6.8-0" }), w => w.Contains("more than once", StringComparison.Ordinal));
 
         Assert.StartsWith($"heartbeat-interval is set more than once. etcd uses '{taken}'", warning, StringComparison.Ordinal);
-        Assert.EndsWith($"Ignored: '{other}'.", warning, StringComparison.Ordinal);
+        Assert.EndsWith($"Ignored values: '{other}'.", warning, StringComparison.Ordinal);
         Assert.Equal($"--heartbeat-interval={taken}", EtcdPodSpec.Of(KubeadmEtcdConfig.Of(Twice(Samples.Page()), Samples.Page().Members[0])).Command.Last(a => a.Contains("heartbeat", StringComparison.Ordinal)));
     }
 

@@ -115,7 +115,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         Assert.Equal(manifest, _hosts[0].Sha256("/etc/kubernetes/manifests/etcd.yaml"));
         ScriptResult result = Restore("-FromMember infra0 -AllowOldRevision");
 
-        Assert.Contains(result.Warnings, w => w.StartsWith("The revision is not bumped", StringComparison.Ordinal));
+        Assert.Contains(result.Warnings, w => w.StartsWith("The restore does not bump", StringComparison.Ordinal));
         EtcdClusterRestore restored = Assert.Single(result.As<EtcdClusterRestore>());
         RequireWhole(restored);
         Assert.Equal("survivor", Etcdctl(restored.Topology, "get kept --print-value-only"));

@@ -42,13 +42,13 @@ internal static class Elements
     public static Markup Pairs(params (string Name, Markup Value)[] pairs) => Of(
         $"<table class=\"pairs\">\n<tbody>\n{Join(pairs.Select(p => Row(Text(p.Name), p.Value)))}</tbody>\n</table>\n");
 
-    /// <summary>Plain text, or the placeholder if the text is empty.</summary>
+    /// <summary>Returns the HTML for plain text, or a dash if the text is empty.</summary>
     public static Markup Text(string? text) => string.IsNullOrEmpty(text) ? Unknown : Of($"{text}");
 
     /// <summary>Monospaced text for a path, an ID or a URL.</summary>
     public static Markup Code(string? text) => string.IsNullOrEmpty(text) ? Unknown : Of($"<code>{text}</code>");
 
-    /// <summary>A hash, which can wrap in the middle.</summary>
+    /// <summary>Returns the HTML for a hash value, with an optional line break in the middle.</summary>
     public static Markup Hash(string? hash) => string.IsNullOrEmpty(hash) ? Unknown
         : Of($"<code class=\"hash\">{hash[..(hash.Length / 2)]}<wbr/>{hash[(hash.Length / 2)..]}</code>");
 
@@ -57,7 +57,9 @@ internal static class Elements
 
     public static Markup Small(string? text) => string.IsNullOrEmpty(text) ? Empty : Of($"<small>{text}</small>");
 
-    /// <summary>A colored state. It also has a symbol and a word, so that it does not depend on color.</summary>
+    /// <summary>
+    /// Returns the HTML for a colored status label. The label also has a symbol and a word, so it is readable without color.
+    /// </summary>
     public static Markup State(Tone tone, string word) => Of($"<span class=\"state {Class(tone)}\">{Sign(tone)} {word}</span>");
 
     public static string Class(Tone tone) => tone switch

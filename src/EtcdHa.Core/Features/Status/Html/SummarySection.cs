@@ -3,7 +3,7 @@ using static EtcdHa.Core.Features.Status.Html.Markup;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>The top of the page: the cluster's name, the key figures, and what needs attention.</summary>
+/// <summary>Writes the top section of the HTML report: the cluster's name, the key figures, and the findings that need attention.</summary>
 internal static class SummarySection
 {
     public static Markup Write(ClusterReport report)

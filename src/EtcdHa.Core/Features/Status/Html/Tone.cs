@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>The color and symbol of a state.</summary>
+/// <summary>Selects the color and symbol with which the HTML report shows a state, such as a member's health.</summary>
 internal enum Tone
 {
     Plain,

@@ -49,7 +49,9 @@ internal sealed class SshConfig(SshConfigQuery query)
     /// <summary>Returns all values of a keyword that accumulates, such as IdentityFile.</summary>
     public IReadOnlyList<SshConfigValue> All(string keyword) => _values.GetValueOrDefault(keyword) ?? [];
 
-    /// <summary>Whether another value for the keyword would still take effect.</summary>
+    /// <summary>
+    /// Whether a later ssh_config line with this keyword would take effect. For most keywords, only the first value counts.
+    /// </summary>
     public bool AcceptsValue(SshConfigKeyword keyword) =>
         keyword.Accumulates
         || (keyword.Name is "ProxyJump" or "ProxyCommand" ? First("ProxyJump") is null && First("ProxyCommand") is null

@@ -97,7 +97,9 @@ internal sealed class SshConfigDefaults(SshConfig config)
         return new SshConfigDefaults(found);
     }
 
-    /// <summary>Sets the final user name and port for token expansion. Call this method before reading any path or jump host.</summary>
+    /// <summary>
+    /// Sets the user name and port that replace the ssh_config tokens %r and %p. Call this method before reading any path or jump host.
+    /// </summary>
     public void Complete(string userName, int port) => (_userName, _port) = (userName, port);
 
     /// <param name="keyword">UserKnownHostsFile, GlobalKnownHostsFile or RevokedHostKeys.</param>

@@ -62,7 +62,8 @@ internal sealed class SshConfigFiles : ISshConfigFiles
         }
     }
 
-    // Avoid a regex for simple patterns: building one takes longer than connecting, and nearly every workstation has an Include of *.conf.
+    // Match simple Include patterns without a regex. Building a regex takes longer than opening an SSH connection, and nearly every
+    // ssh_config includes *.conf.
     private static Func<string, bool> Matcher(string part) => part.IndexOfAny(['[', '\\']) < 0
         ? name => FileSystemName.MatchesSimpleExpression(part, name, ignoreCase: false)
         : Expression(part).IsMatch;

@@ -24,7 +24,7 @@ internal static class SshConfigJump
         string hop = isUri ? text[Scheme.Length..] : text;
         hop = isUri && hop.EndsWith('/') ? hop[..^1] : hop;
 
-        // The port may be empty. As in ssh, an IPv6 address must be in brackets.
+        // A jump host may end in a colon without a port. As in OpenSSH, an IPv6 address must be in brackets.
         hop = hop.EndsWith(':') ? hop[..^1] : hop;
         string host = hop[(hop.LastIndexOf('@') + 1)..];
         if ((isUri && hop.Contains('?', StringComparison.Ordinal)) || (!host.StartsWith('[') && host.Count(c => c == ':') > 1))

@@ -39,7 +39,8 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
         }
         catch (Exception e) when (e is OperationCanceledException or EtcdSshException { Id: EtcdError.SshConnectionLost })
         {
-            // The host may be hung, so do not reuse this connection. A new connection detects a hung host sooner.
+            // The host may be hung, so do not reuse this SSH connection. Opening a new connection detects a hung host sooner than a command
+            // on this connection would.
             _isDoubtful = true;
             throw;
         }

@@ -34,7 +34,7 @@ internal sealed class RetryingSshConnector(
             catch (EtcdSshException e)
                 when (e.Id == EtcdError.SshConnectionClosed && subject.Equals(e.Subject) && attempt < MaximumAttempts)
             {
-                // The filter excludes errors from a jump host, because the connection to the jump host has already been retried.
+                // Only errors from the target host are retried here. A failed connection to a jump host has already been retried.
                 await (wait ?? Task.Delay)(Pause(attempt), cancellationToken);
             }
             catch (EtcdSshException e)

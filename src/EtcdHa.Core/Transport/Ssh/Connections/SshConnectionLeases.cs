@@ -43,6 +43,9 @@ internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack
     /// <inheritdoc cref="SshConnectionPool.CreateConnector"/>
     public ISshConnector CreateConnector(Func<ISshConnector, ISshConnector> opener) => pool.CreateConnector(opener);
 
-    /// <summary>Returns the lease. Returning the last lease closes the connections within 300 ms. Safe to call more than once.</summary>
+    /// <summary>
+    /// Releases this command's lease on the SSH connection pool. When the last lease is released, the pool closes its connections within
+    /// 300 ms. Safe to call more than once.
+    /// </summary>
     public void Dispose() => Interlocked.Exchange(ref _giveBack, null)?.Invoke();
 }

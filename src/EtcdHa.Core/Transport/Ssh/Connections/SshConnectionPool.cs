@@ -83,7 +83,7 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             ObjectDisposedException.ThrowIf(_closing.IsCancellationRequested, this);
             Shared? found = Find(target);
 
-            // Task.Run keeps the reading of key files and known_hosts outside the lock.
+            // Connect inside Task.Run, so that key files and known_hosts are not read while the connection pool's lock is held.
             Shared connection = found
                 ?? new(target, Task.Run(() => connector.ConnectAsync(target, _closing.Token), CancellationToken.None));
             if (found is null)

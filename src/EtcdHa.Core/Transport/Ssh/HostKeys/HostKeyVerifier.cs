@@ -20,9 +20,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     /// <summary>Whether to request a host certificate, which is the case if known_hosts lists a CA for the host.</summary>
     public bool RequestsCertificate => knownHosts.HasCa(target.KnownHostsName);
 
-    /// <summary>Evaluates a host certificate before its signatures are verified.</summary>
-    /// <returns>True if the certificate is acceptable, provided that its signatures are valid; false to evaluate its plain key
-    /// instead.</returns>
+    /// <summary>Checks an SSH host certificate, except for its signatures, which are verified later.</summary>
+    /// <returns>True if the certificate passes. False if the caller must check the plain key inside the certificate instead.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshHostKeyRevoked</c>.</exception>
     public bool IsAcceptable(SshCertificate certificate)
     {
@@ -30,7 +29,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         {
             if (_accepted is not null)
             {
-                // As in OpenSSH, the key stays accepted for the whole connection, even if the certificate expires in the meantime.
+                // The host key was already accepted on this connection, so do not check the certificate again. As in OpenSSH, the
+                // connection continues even if the certificate has expired since.
                 return false;
             }
 
@@ -113,7 +113,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
         else if (verdict.Status == HostKeyStatus.Unknown && target.HostKeyPolicy == EtcdHostKeyPolicy.AcceptNew)
         {
-            // A host with an invalid certificate from a trusted CA is not a new host, so AcceptNew does not apply.
+            // Do not apply the AcceptNew policy to a host that presents an invalid certificate from a trusted CA. The CA is in known_hosts,
+            // so the host does not count as new.
             if (_certificate is { Presented: { } bad, Ca.Status: HostKeyStatus.Trusted })
             {
                 throw Invalid(bad, _certificate.Problem!);

@@ -76,7 +76,7 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
             return new HostKeyVerdict(HostKeyStatus.Trusted, same);
         }
 
-        // Report a line with the same key type if there is one; otherwise any line for the host.
+        // Choose the known_hosts line to report as the conflict: one with the same key type if possible, otherwise any line for the host.
         KnownHostsEntry? other = plain.Find(entry => entry.Key.Type == key.Type) ?? plain.FirstOrDefault();
         return new HostKeyVerdict(other is null ? HostKeyStatus.Unknown : HostKeyStatus.Changed, other);
     }

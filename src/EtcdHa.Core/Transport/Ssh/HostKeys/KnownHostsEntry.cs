@@ -85,8 +85,9 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    // A revoked certificate revokes the key inside it. Any other listed certificate equals no plain key, so the host's plain key is
-    // reported as changed.
+    // Parses the key of a known_hosts line, which may be a certificate. On a @revoked line, a certificate stands for the plain key inside
+    // it. On any other line, a certificate never matches a plain key, so a host that presents a plain key is reported as having a changed
+    // key.
     private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64) =>
         SshHostKey.FromText(type, base64) is { } key ? key
         : SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type

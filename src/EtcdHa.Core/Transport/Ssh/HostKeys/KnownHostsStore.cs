@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 /// <summary>Reads known_hosts files from disk, and appends the keys of new hosts.</summary>
 internal static class KnownHostsStore
 {
-    /// <summary>The maximum file size in bytes, enough for about 150,000 hosts.</summary>
+    /// <summary>The maximum size of a known_hosts file in bytes, enough for about 150,000 hosts.</summary>
     public const int MaximumLength = 16 << 20;
 
     private const string KrlMagic = "SSHKRL\n\0";
@@ -56,7 +56,7 @@ internal static class KnownHostsStore
             string hosts = KnownHostsEntry.HostField(name, hashed);
             if (stream.CanSeek)
             {
-                // /dev/null, which some users configure to discard all host keys, is not seekable.
+                // Seek only if the file supports it. Some users set known_hosts to /dev/null, which is not seekable.
                 stream.Seek(0, SeekOrigin.End);
             }
 
@@ -75,7 +75,8 @@ internal static class KnownHostsStore
     {
         try
         {
-            // OpenSSH cannot read UTF-16 either. Without this check, the user would be advised to add a key that is already in the file.
+            // Reject a known_hosts file in UTF-16, which OpenSSH cannot read either. Otherwise, the user would be advised to add a host key
+            // that is already in the file.
             string text = ReadFile(path);
             return text is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..]
                 ? throw new EtcdSshHostKeyException(EtcdError.SshKnownHostsEncodingUnsupported, path) { Subject = path }
@@ -113,7 +114,7 @@ internal static class KnownHostsStore
 
     private static string ReadFile(string path)
     {
-        // Wait for the lock: regardless of the share mode, the file cannot be opened while another connection appends its key.
+        // Wait until the known_hosts file is free. It is locked, even for readers, while another connection appends a host key.
         using FileStream stream = OpenWhenFree(path, new() { Share = FileShare.ReadWrite | FileShare.Delete });
         return ReadText(stream, path);
     }

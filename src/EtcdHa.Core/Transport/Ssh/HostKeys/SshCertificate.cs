@@ -33,7 +33,8 @@ internal sealed record SshCertificate(
     string SignatureAlgorithm,
     ReadOnlyMemory<byte> Blob)
 {
-    // The maximum size of an SSH packet, and OpenSSH's limit on principals (SSHKEY_CERT_MAX_PRINCIPALS).
+    // Size limits for parsing a certificate: at most one SSH packet, and at most as many principals as OpenSSH allows
+    // (SSHKEY_CERT_MAX_PRINCIPALS).
     private const int MaximumLength = 1 << 18;
     private const int MaximumPrincipals = 256;
 

@@ -33,9 +33,9 @@ internal static class SshHostKeyScanner
         SortedDictionary<int, SshHostKey> keys = [];
         bool isVerified = true;
 
-        // A host presents one key per connection, and sshd penalizes clients that disconnect without logging in (sshd_config(5),
-        // PerSourcePenalties). To minimize connections, each connection offers all key types that are still missing. The first also
-        // requests a certificate, which contains a key too.
+        // Use as few connections as possible, because sshd penalizes clients that disconnect without logging in (sshd_config(5),
+        // PerSourcePenalties). A host presents only one key per connection, so each connection asks for any key type that is still missing.
+        // The first connection also asks for a host certificate, which contains a key too.
         while (keys.Count < Kinds.Length)
         {
             bool requestsCertificate = keys.Count == 0 && isVerified;
@@ -161,7 +161,7 @@ internal static class SshHostKeyScanner
                 throw await SshErrors.ConnectingAsync(e, target, null, null, connection, jumps, cancellationToken);
             }
 
-            // The connection failed as intended, after the key and its signature were received.
+            // Ignore the connection error. The scan aborts the connection on purpose once it has the host key and its signature.
         }
 
         SshHostKey? key = presented.Task.IsCompleted ? await presented.Task : null;

@@ -49,12 +49,13 @@ internal sealed class LoopbackProxy : IDisposable
     {
         try
         {
-            // A child process holds a copy of the listening socket between fork and exec. Shutdown stops that copy from listening too.
+            // Shut the socket down before closing it. A child process briefly holds a copy of the socket between fork and exec, and that
+            // copy would otherwise keep listening.
             _listener.Shutdown(SocketShutdown.Both);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // Some systems do not support shutdown on a listening socket, or the socket is already closed.
+            // Ignore the error: some systems cannot shut down a listening socket, and the socket may already be closed.
         }
 
         _listener.Dispose();
@@ -71,7 +72,7 @@ internal sealed class LoopbackProxy : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The listener was closed, because a client was accepted or the proxy was disposed of.
+            // Stop accepting connections. The listening socket was closed, because a client has authenticated or the proxy was disposed of.
         }
     }
 
@@ -93,7 +94,7 @@ internal sealed class LoopbackProxy : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException or OperationCanceledException)
         {
-            // The client is rejected, and its socket is closed below.
+            // Treat a connection error or a timeout like a wrong password: the client's socket is closed below.
         }
 
         socket.Dispose();
@@ -107,7 +108,8 @@ internal sealed class LoopbackProxy : IDisposable
             .Any(line => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(line), expected));
     }
 
-    // The client waits for the response before sending more, so no data follows the request.
+    // Reads the client's HTTP CONNECT request. This cannot consume tunnel data by accident, because the client sends nothing more until it
+    // gets the response.
     private static async Task<byte[]> ReadRequestAsync(Socket socket, CancellationToken cancellationToken)
     {
         byte[] request = new byte[MaximumRequest];

@@ -104,8 +104,8 @@ internal sealed class SshDirectChannel : Stream
     }
 
     /// <summary>
-    /// Writes data, and blocks while the host's window is full. Data is discarded after the host has closed the channel; only a read
-    /// detects the close.
+    /// Writes data, and blocks while the SSH channel's flow-control window is full. If the host has closed the channel, the data is
+    /// discarded without an error. Only a read reports that the channel is closed.
     /// </summary>
     public override void Write(byte[] buffer, int offset, int count)
     {

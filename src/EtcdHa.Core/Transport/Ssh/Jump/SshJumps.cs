@@ -72,7 +72,7 @@ internal sealed class SshJumps(ISshConnector hops)
         }
         catch (Exception e) when (e is IOException or SocketException or EtcdSshException or OperationCanceledException)
         {
-            // Use the bytes that were received before the error.
+            // Ignore the read error and continue with the bytes that were received so far, unless the caller cancelled.
             cancellationToken.ThrowIfCancellationRequested();
         }
 

@@ -53,7 +53,7 @@ internal sealed class SshRoute : IAsyncDisposable
     {
         using NetworkStream client = new(await Proxy.WaitForClientAsync(), ownsSocket: true);
 
-        // Send on a dedicated thread, because writing blocks while the host's window is full.
+        // Send on a dedicated thread, because a write to the SSH channel blocks while the channel's flow-control window is full.
         Task sending = Blocking.Run(() => client.CopyTo(_host));
         await Task.WhenAny(sending, ReceiveAsync());
         await sending.WaitAsync(LingerTime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -121,7 +121,8 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
         }
     }
 
-    // With a timeout, .NET also waits for a pipe that does not exist. Only a pipe that is busy is worth waiting for.
+    // Connects to the ssh-agent's named pipe, and retries only while the pipe is busy. .NET's own connection timeout is not used, because
+    // .NET would also wait for a pipe that does not exist.
     private static async Task ConnectAsync(NamedPipeClientStream client, string pipe, CancellationToken cancellationToken)
     {
         while (true)
@@ -143,7 +144,8 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
         }
     }
 
-    // File.Exists would connect to the pipe and use up one of its instances (dotnet/runtime#69604).
+    // Checks whether a Windows named pipe exists. File.Exists is not used, because it would connect to the pipe and use up one of the
+    // pipe's instances (dotnet/runtime#69604).
     private static bool PipeExists(string pipe)
     {
         const int ErrorFileNotFound = 2;

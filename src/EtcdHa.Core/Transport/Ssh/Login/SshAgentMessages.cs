@@ -21,7 +21,7 @@ internal static class SshAgentMessages
     private const byte SignRequest = 13;
     private const byte SignResponse = 14;
 
-    // Key comments appear in messages, so longer comments are truncated.
+    // The maximum length of an SSH key's comment. Longer comments are truncated, because they are shown in messages.
     private const int MaximumComment = 100;
 
     /// <summary>Builds the request that lists the agent's keys, without the length prefix.</summary>
@@ -76,7 +76,8 @@ internal static class SshAgentMessages
             throw new FormatException("the agent's signature is truncated");
         }
 
-        // An agent that ignores the flags signs with SHA-1, which the host would count as a failed attempt with this key.
+        // Check the signature's algorithm. An ssh-agent that ignores the requested RSA algorithm signs with SHA-1, and the host would count
+        // that signature as a failed login attempt.
         SshWireReader parts = new(signature);
         return parts.TryReadText(out string name) && name == algorithm
             ? signature.ToArray()

@@ -45,7 +45,10 @@ internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, Cancella
     }
 }
 
-/// <summary>The host accepts a key, but the key cannot sign. The attempt ends, and the next attempt decrypts or skips the key.</summary>
+/// <summary>
+/// Thrown when the host accepts a public key, but the private key cannot sign the login request. The next login attempt decrypts or skips
+/// that key.
+/// </summary>
 /// <param name="reason">The cause; null if the key only needs a passphrase.</param>
 internal sealed class SshSignerException(SshCandidate candidate, EtcdSshAuthenticationException? reason)
     : Exception("The SSH key cannot sign the login request.", reason)

@@ -57,7 +57,8 @@ internal static class SshKeyFiles
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // In some formats, a wrong passphrase is indistinguishable from a corrupt file.
+            // Report any decryption failure as a wrong passphrase. In some key formats, a wrong passphrase cannot be distinguished from a
+            // corrupt file.
             SshHostKey? key = SshKeyFileText.OpenSshPublicKey(content);
             return new SshIdentityFile(path, key) { IsEncrypted = true, Problem = Error(EtcdError.SshPassphraseIncorrect, path) };
         }

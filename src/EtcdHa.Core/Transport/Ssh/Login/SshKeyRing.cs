@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// </summary>
 internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 {
-    // ssh_config(5), NumberOfPasswordPrompts.
+    // How often to prompt for a key's passphrase. This is the default of NumberOfPasswordPrompts in ssh_config(5).
     private const int MaximumPrompts = 3;
 
     private readonly ConcurrentDictionary<(string Path, SecureString? Passphrase), Entry> _entries = new();

@@ -33,7 +33,7 @@ internal sealed class SshLogin : IDisposable
     /// </summary>
     public AuthenticationMethod[] Methods { get; }
 
-    /// <summary>Whether the login has neither a key nor a password.</summary>
+    /// <summary>Whether neither a key nor a password is available for this SSH login.</summary>
     public bool IsEmpty => _nothing is not null;
 
     /// <summary>The errors that explain why key files or certificates were skipped.</summary>
@@ -63,8 +63,8 @@ internal sealed class SshLogin : IDisposable
         _nothing?.Dispose();
     }
 
-    // The host counts each signature algorithm as a separate attempt. Every sshd since 7.2 accepts RSA with SHA-512, so SHA-256 is offered
-    // later, and only if enough attempts remain.
+    // Lists the keys to offer, each with a signature algorithm. RSA keys are offered with SHA-512 first, which every sshd since 7.2
+    // accepts. sshd counts each offer as a login attempt, so RSA with SHA-256 is added only if enough attempts remain.
     private static IEnumerable<SshLoginKey> Offers(IReadOnlyList<SshCandidate> candidates, bool allowWeak)
     {
         SshCandidate[] rsa = [.. candidates.Where(candidate => candidate.Key.Type == SshAlgorithms.RsaKey)];

@@ -5,7 +5,9 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>Prepares the login attempts for one host. A new attempt is prepared whenever a key turns out to be unable to sign.</summary>
+/// <summary>
+/// Prepares the SSH login attempts for one host. If a private key cannot sign the login request, another attempt is prepared.
+/// </summary>
 internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshConnectionLog log)
 {
     private readonly List<EtcdSshAuthenticationException> _failed = [];

@@ -8,8 +8,8 @@ using Renci.SshNet.Common;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// Password authentication with only one of the methods password and keyboard-interactive, whichever the host accepts. Trying both would
-/// count as two failures toward an account lockout.
+/// Logs in with a password. Uses either the SSH method "password" or "keyboard-interactive", whichever the host accepts, but never both.
+/// Trying both would count as two failures toward an account lockout.
 /// </summary>
 internal sealed partial class SshPasswordLogin : IDisposable
 {

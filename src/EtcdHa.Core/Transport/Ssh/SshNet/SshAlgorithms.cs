@@ -45,8 +45,8 @@ internal static class SshAlgorithms
         Prefer(connection.Encryptions, PreferredCiphers);
         Prefer(connection.HmacAlgorithms, PreferredMacs);
 
-        // Remove SSH.NET's certificate algorithms: they check a certificate's signature and dates, but not whether its CA is trusted for
-        // this host. See HostCertificateOffer.
+        // Remove SSH.NET's host certificate algorithms. They check a certificate's signature and dates, but not whether its CA is trusted
+        // for this host. See HostCertificateOffer.
         IEnumerable<string> certificates = connection.HostKeyAlgorithms.Keys.Where(HostKeys.SshCertificate.IsCertificate);
         RemoveOrDemote(connection.HostKeyAlgorithms, certificates, allowWeak: false);
         RemoveOrDemote(connection.HostKeyAlgorithms, [RsaSha1], allowWeak);

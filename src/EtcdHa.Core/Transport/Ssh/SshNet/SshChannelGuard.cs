@@ -26,7 +26,7 @@ internal sealed class SshChannelGuard : IDisposable
     /// <exception cref="SshConnectionException">The client is not connected.</exception>
     public SshChannelGuard(SshClient client, string commandText)
     {
-        // Subscribe before creating the command, so that these handlers run before those of SSH.NET's channel.
+        // Subscribe to the session's events before creating the command, so that this class's handlers run before SSH.NET's own handlers.
         _session = SshNetInternals.SessionOf(client) ?? throw new SshConnectionException("The client is not connected.");
         _session.ChannelOpenConfirmationReceived += OnOpened;
         _session.ChannelWindowAdjustReceived += OnWindow;

@@ -100,8 +100,9 @@ internal static class SshErrors
 
     private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, string subject, SshLogin? login)
     {
-        // "No suitable authentication method found to complete authentication (password)." lists the methods that the host offers.
-        // "Permission denied (publickey)." names the method that was tried, which the host also offers.
+        // Read the host's authentication methods from the parentheses in SSH.NET's error message. The parentheses contain either the
+        // methods that the host offers, or the method that was tried, as in "Permission denied (publickey)". The host offers a tried method
+        // too.
         int open = cause.Message.IndexOf('(', StringComparison.Ordinal);
         int close = cause.Message.LastIndexOf(')');
         string offered = Sanitize(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));

@@ -30,7 +30,7 @@ internal sealed class SshNetConnector : ISshConnector
         _log = log ?? SshConnectionLog.None;
     }
 
-    /// <summary>The clock that limits the wait for a cancelled command's channel to close.</summary>
+    /// <summary>The clock for the timeout that applies when the SSH channel of a canceled command is closed.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <remarks>
@@ -59,7 +59,8 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // Each iteration decrypts or excludes one key, so the loop terminates.
+                // Decrypt or exclude the key that could not sign, then retry the login. The retries end, because each one deals with
+                // another key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }
@@ -142,12 +143,15 @@ internal sealed class SshNetConnector : ISshConnector
 
         public HostKeyVerifier Verifier { get; }
 
-        /// <summary>The offered and negotiated algorithms. Unlike the client's own property, this one is readable after disposal.</summary>
+        /// <summary>
+        /// The SSH algorithms that were offered and negotiated. Unlike <c>SshClient.ConnectionInfo</c>, this property can still be read
+        /// after the client is disposed of.
+        /// </summary>
         public ConnectionInfo Connection { get; }
 
         public SshClient Client { get; }
 
-        /// <summary>Abandons a failed or unfinished attempt, and cleans up in the background.</summary>
+        /// <summary>Abandons a failed or unfinished SSH connection attempt, and releases its resources in the background.</summary>
         public void Abandon(Task connected)
         {
             Verifier.Close();

@@ -19,7 +19,8 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
     {
         SshCommand command = channel.Command;
 
-        // Opening the channel blocks until the host answers. The inner task completes when the command ends.
+        // Start the command on its own thread, because opening the SSH channel blocks until the host responds. The outer task completes
+        // when the channel is open, and the inner task when the command ends.
         Task<Task> opened = Blocking.Run(() => command.ExecuteAsync(CancellationToken.None));
         _allEnded = opened;
         Task ended = await opened.WaitAsync(cancellationToken);
@@ -27,12 +28,13 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         Task errorOutput = Blocking.Run(() => Read(command.ExtendedOutputStream, isError: true));
         Task written = Blocking.Run(Write);
 
-        // Stop sending when the command ends. After a lost connection, the input writer could otherwise wait forever for SSH window space.
+        // Stop sending input when the command ends. Otherwise, after a lost connection, the task that writes the input could wait forever
+        // for the host to accept more data.
         Blocking.CleanUpAfter(ended, channel.StopSending);
         _allEnded = Task.WhenAll(ended, output, errorOutput, written);
 
-        // Stop waiting as soon as a reader fails, even if the command is still running. Do not wait for the writer, which may be blocked on
-        // the dialogue's next input.
+        // Wait for the command and for the two tasks that read its output, but stop as soon as one of them fails. Do not wait for the task
+        // that writes the command's input, because it may be blocked waiting for more input.
         List<Task> running = [ended, output, errorOutput];
         while (running.Count > 0)
         {
@@ -89,7 +91,8 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The command may exit without reading all of its input, as `true` does. Its exit status shows whether it succeeded.
+            // Ignore errors while writing the command's input: a command may exit without reading all of it. The exit status shows whether
+            // the command succeeded.
         }
     }
 }

@@ -23,7 +23,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     // The first number for channels that EtcdHa opens itself. SSH.NET numbers its channels from 0, so a high number avoids collisions.
     private const uint FirstOwnChannel = 1u << 30;
 
-    // Together, these timeouts keep a cancelled command within the 2 seconds allowed for Ctrl+C.
+    // A cancelled command must end within 2 seconds of Ctrl+C. This timeout and the signal timeout below add up to less than that.
     private static readonly TimeSpan AbandonTimeout = TimeSpan.FromMilliseconds(1200);
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(2);
     private const int SignalTimeoutMilliseconds = 400;
@@ -64,8 +64,8 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
                     _channels.Release();
                 }
 
-                // The host refused the session, so retry until another command ends. If no other command is running, give up after a few
-                // retries.
+                // sshd refused to open another session. Keep retrying while other commands run on this connection, because each frees a
+                // session when it ends. If no other command is running, give up after a few retries.
                 await _crowded.CancelAsync();
                 if (_channels.CurrentCount == MaximumCommands && ++alone > MaximumRefusalsAlone)
                 {

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Transport.Ssh.Target;
 /// <summary>Exposes a secret as plain text for one call, and zeroes the text afterwards.</summary>
 internal static class SecretText
 {
-    /// <param name="use">The callback. It must not keep the string, which is zeroed in place even though .NET strings are normally
-    /// immutable.</param>
+    /// <summary>Passes a secret to a callback as a plain string, and overwrites the string with zeros afterwards.</summary>
+    /// <param name="use">The callback. It must not keep a reference to the string.</param>
     public static T Use<T>(SecureString secret, Func<string, T> use)
     {
         string text = Copy(secret);

@@ -6,10 +6,10 @@ internal sealed class SshJumpPath(params string[] hosts)
     // The maximum length of a chain of jump hosts, far above any real chain. Each jump host needs its own connection.
     private const int MaximumHosts = 16;
 
-    /// <summary>Appends a host to the path.</summary>
-    /// <param name="subject">The member or target that refers to the host, for errors.</param>
-    /// <returns>A new, longer path. This path is not changed.</returns>
-    /// <exception cref="EtcdTopologyException"><c>SshJumpHostLoop</c>: the host is already on the path;
+    /// <summary>Appends a host to this chain of jump hosts.</summary>
+    /// <param name="subject">The member or target whose settings name the host. It becomes the Subject of any error.</param>
+    /// <returns>A new chain that ends with the host. The original chain is not changed.</returns>
+    /// <exception cref="EtcdTopologyException"><c>SshJumpHostLoop</c>: the host is already in the chain;
     /// <c>SshJumpHostsTooMany</c>.</exception>
     public SshJumpPath Append(ResolvedSshTarget target, object subject)
     {

@@ -21,8 +21,8 @@ internal sealed class SshPaths(SshEnvironment environment)
             return Existing(named, EtcdError.SshIdentityFileMissing);
         }
 
-        // As in OpenSSH, files from ssh_config or the defaults need not exist. A .pub file alone is enough, because it selects a key in the
-        // agent.
+        // As in OpenSSH, skip missing identity files that come from ssh_config or the defaults. An identity file counts as present if only
+        // its .pub file exists, because ssh-agent may hold the private key.
         IEnumerable<string> files = config.IdentityFiles
             ?? DefaultIdentityFiles.Select(name => Path.Combine(environment.HomeDirectory, ".ssh", name));
         return [.. files.Where(file => environment.FileExists(file) || environment.FileExists(file + ".pub"))];
@@ -42,8 +42,10 @@ internal sealed class SshPaths(SshEnvironment environment)
             .. config.HostKeyFiles("GlobalKnownHostsFile") ?? [environment.SystemKnownHostsFile],
         ];
 
-    /// <param name="named">The setting from the target or topology: a path, none, SSH_AUTH_SOCK or $NAME; null if not set.</param>
-    /// <returns>The agent's path; null for no agent, or if the environment variable is not set.</returns>
+    /// <param name="named">The IdentityAgent setting of the SSH target or topology: a path, none, SSH_AUTH_SOCK or $NAME; null if not
+    /// set.</param>
+    /// <returns>The path of the ssh-agent socket or pipe; null if the agent is disabled or the named environment variable is not
+    /// set.</returns>
     public string? Agent(string? named, SshConfigDefaults config)
     {
         string? agent = named ?? config.IdentityAgent;
