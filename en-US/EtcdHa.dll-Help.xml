@@ -16,7 +16,7 @@
       <maml:para>Add members one at a time until the cluster has 3, 5 or 7. A cluster of 4 tolerates 1 failure, the same as a cluster of 3.</maml:para>
       <maml:para>You cannot add a member while another member is down. First replace that member with Repair-EtcdMember, or remove it. etcd 3.3 and earlier do not support learners and are refused.</maml:para>
       <maml:para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to add the member to the API servers.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
     </maml:description>
     <command:syntax>
@@ -626,7 +626,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -759,7 +759,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -892,7 +892,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -1020,7 +1020,7 @@
       <maml:para>Corrupt is cleared when all members have the same data. Otherwise, the error names the member that differs. Repair-EtcdMember replaces that member's data and clears the alarm.</maml:para>
       <maml:para>An alarm on one member blocks writes on all members, so the cmdlet always clears the alarms of the whole cluster.</maml:para>
       <maml:para>If the cmdlet succeeds, all alarms are cleared and the cluster has accepted a test write.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member, with -Recover. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member if you use -Recover. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DatabaseFullDefrag.</maml:para>
     </maml:description>
     <command:syntax>
@@ -1376,7 +1376,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet returns one row for each difference, and nothing if there is none. It changes nothing.</maml:para>
-      <maml:para>It compares the files in the kubeadm guide, with their owners and modes; the certificates (names, CA and expiration date) and their keys; the kubelet drop-in, configuration and unit; each flag and the image in the manifest; other files in the manifest folder; the flags of the running etcd process; and the member names, peer URLs and cluster ID. It also compares image digests between hosts, if crictl, ctr, podman or docker reports them.</maml:para>
+      <maml:para>It compares the files in the kubeadm HA etcd guide, with their owners and modes; the certificates (names, CA and expiration date) and their keys; the kubelet drop-in, configuration and unit; each flag and the image in the manifest; other files in the manifest folder; the flags of the running etcd process; and the member names, peer URLs and cluster ID. It also compares image digests between hosts, if crictl, ctr, podman or docker reports them.</maml:para>
       <maml:para>Files in the staging folder are also compared. Without a staging folder, certificates are checked against the CA on the hosts.</maml:para>
       <maml:para>During a CA rotation (Update-EtcdCertificateAuthority), a warning shows the current phase. Files that match that phase are not reported as differences.</maml:para>
       <maml:para>The members are queried with the healthcheck-client certificate in the staging folder, unless you use -SkipMembership. A host that cannot be inspected causes an error, and -Quiet returns $false.</maml:para>
@@ -1401,7 +1401,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipMembership</maml:name>
           <maml:description>
-            <maml:para>Skips the comparison with the member list of the running cluster.</maml:para>
+            <maml:para>Does not compare the topology's members with the member list of the running cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -1412,7 +1412,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -1477,7 +1477,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -1527,7 +1527,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipMembership</maml:name>
           <maml:description>
-            <maml:para>Skips the comparison with the member list of the running cluster.</maml:para>
+            <maml:para>Does not compare the topology's members with the member list of the running cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -1538,7 +1538,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -1603,7 +1603,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -1654,7 +1654,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SkipMembership</maml:name>
         <maml:description>
-          <maml:para>Skips the comparison with the member list of the running cluster.</maml:para>
+          <maml:para>Does not compare the topology's members with the member list of the running cluster.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -1666,7 +1666,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -1726,7 +1726,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -2145,7 +2145,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -2278,7 +2278,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -2411,7 +2411,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -2633,7 +2633,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -2777,7 +2777,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -2922,7 +2922,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -3040,7 +3040,7 @@
       <maml:para>The cmdlet copies kubeadmcfg.yaml to the home directory of the SSH user, and the pki tree to the certificates directory. The pki files are owned by root, with mode 0600 for keys, 0644 for certificates and 0755 for directories.</maml:para>
       <maml:para>Each file is uploaded to a private directory over one connection per host, verified, and then renamed into place. Files that are up to date are not changed. Certificates that have expired or do not match the CA or their key are refused before anything is copied, because a running etcd would use them immediately.</maml:para>
       <maml:para>By default, the cmdlet prompts for confirmation only before it disrupts a running etcd.</maml:para>
-      <maml:para>The CA key is copied only to the member that caKeyHost in the topology names. Without caKeyHost, a first build copies the key to the first member and records that; the hosts of an existing cluster get no copy.</maml:para>
+      <maml:para>The CA key is copied only to the member that caKeyHost in the topology names. If caKeyHost is not set and the cluster is new, the key is copied to the first member, which is then recorded as caKeyHost. If caKeyHost is not set for an existing cluster, no host gets the key.</maml:para>
       <maml:para>A host that has a different CA is refused without -ReplaceCa. While etcd is running with that CA, the host is refused even with -ReplaceCa, because the members would no longer trust each other.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
@@ -3073,7 +3073,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
+            <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3144,7 +3144,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -3217,7 +3217,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
+          <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -3289,7 +3289,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -3750,7 +3750,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -3876,7 +3876,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>Run</maml:name>
           <maml:description>
-            <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then has its plan and steps.</maml:para>
+            <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then includes the plan and the steps of that operation.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdOperation</command:parameterValue>
           <dev:type>
@@ -3987,7 +3987,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -4212,7 +4212,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -4338,7 +4338,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
         <maml:name>Run</maml:name>
         <maml:description>
-          <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then has its plan and steps.</maml:para>
+          <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then includes the plan and the steps of that operation.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdOperation</command:parameterValue>
         <dev:type>
@@ -4446,7 +4446,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -4917,7 +4917,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
           <maml:description>
-            <maml:para>Updates an existing file that describes another topology.</maml:para>
+            <maml:para>Updates the file even if it already exists and describes a different topology.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -5000,7 +5000,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Updates an existing file that describes another topology.</maml:para>
+          <maml:para>Updates the file even if it already exists and describes a different topology.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -5820,7 +5820,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one row for each certificate and location, sorted by expiration date. It checks the staging folder, the files on the hosts, and the files that API servers use for etcd. On the hosts, it reads the paths in the kubeadm guide or the paths that etcd is configured to use.</maml:para>
+      <maml:para>The cmdlet returns one row for each certificate and location, sorted by expiration date. It checks the staging folder, the files on the hosts, and the files that API servers use for etcd. On the hosts, it reads the paths that etcd is configured to use, or else kubeadm's default paths.</maml:para>
       <maml:para>It also checks the certificates that each member presents on its client port and peer port. If the workstation cannot reach these ports, the cmdlet connects through SSH.</maml:para>
       <maml:para>The API servers are those on the topology's control plane hosts. If the topology lists none, a warning says that their certificate was not checked.</maml:para>
       <maml:para>The cmdlet needs no quorum and no client certificate, so it works when all certificates have expired. Private keys stay on the hosts; a host reports only whether a key matches its certificate.</maml:para>
@@ -5919,7 +5919,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -6041,7 +6041,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -6164,7 +6164,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -6587,7 +6587,7 @@
     <maml:description>
       <maml:para>By default, the cmdlet connects to nothing. The repository and tag come from a built-in table of Kubernetes 1.13 to 1.37, by minor and patch version. Use the result to pull or mirror the image before the hosts need it.</maml:para>
       <maml:para>With -From, the cmdlet runs kubeadm on a host instead. Use this for a Kubernetes version that is newer than this module, and pass the tag to New-EtcdTopology as -ImageTag.</maml:para>
-      <maml:para>-All returns every image of the version in kubeadm's order: the control plane images, CoreDNS, pause and etcd.</maml:para>
+      <maml:para>-All returns every image of the Kubernetes version in kubeadm's order: the control plane images, CoreDNS, pause and etcd.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -6607,7 +6607,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ImageRepository</maml:name>
           <maml:description>
-            <maml:para>The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is kubeadm's repository for the version.</maml:para>
+            <maml:para>The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is kubeadm's repository for the Kubernetes version.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6619,7 +6619,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>All</maml:name>
           <maml:description>
-            <maml:para>Returns all images of the version, not only the etcd image.</maml:para>
+            <maml:para>Returns all images of the Kubernetes version, not only the etcd image.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6668,7 +6668,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>All</maml:name>
           <maml:description>
-            <maml:para>Returns all images of the version, not only the etcd image.</maml:para>
+            <maml:para>Returns all images of the Kubernetes version, not only the etcd image.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6705,7 +6705,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ImageRepository</maml:name>
           <maml:description>
-            <maml:para>The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is kubeadm's repository for the version.</maml:para>
+            <maml:para>The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is kubeadm's repository for the Kubernetes version.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6717,7 +6717,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>All</maml:name>
           <maml:description>
-            <maml:para>Returns all images of the version, not only the etcd image.</maml:para>
+            <maml:para>Returns all images of the Kubernetes version, not only the etcd image.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6778,7 +6778,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ImageRepository</maml:name>
         <maml:description>
-          <maml:para>The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is kubeadm's repository for the version.</maml:para>
+          <maml:para>The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is kubeadm's repository for the Kubernetes version.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -6790,7 +6790,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>All</maml:name>
         <maml:description>
-          <maml:para>Returns all images of the version, not only the etcd image.</maml:para>
+          <maml:para>Returns all images of the Kubernetes version, not only the etcd image.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -6959,7 +6959,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -7046,7 +7046,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -7147,7 +7147,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder that provides the topology, or only the token if you pass a topology. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7174,7 +7174,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder that provides the topology, or only the token if you pass a topology. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7201,7 +7201,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder that provides the topology, or only the token if you pass a topology. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7240,7 +7240,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder that provides the topology, or only the token if you pass a topology. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -7351,7 +7351,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -7416,7 +7416,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -7455,7 +7455,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -7515,7 +7515,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -7606,9 +7606,9 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The best option is listed first. Starting a host or its kubelet again loses no data, so it always comes first. The data on the members' hosts and the snapshots in -BackupPath follow.</maml:para>
-      <maml:para>The Command property has the command to run. For members that Stop-EtcdMember stopped, use Start-EtcdMember instead. The cmdlet changes nothing.</maml:para>
-      <maml:para>The revision, Raft index and term are read from each database, even if etcd is not running. The newest data comes first. A snapshot whose members had other addresses is listed last and is not offered as an option.</maml:para>
+      <maml:para>The best option is listed first. Starting a host or its kubelet again loses no data, so it always comes first. The next options restore the data on a member's host or a snapshot in -BackupPath.</maml:para>
+      <maml:para>The Command property of each option has the command to run. For members that Stop-EtcdMember stopped, use Start-EtcdMember instead. The cmdlet changes nothing.</maml:para>
+      <maml:para>The revision, Raft index and term are read from each database, even if etcd is not running. The newest data comes first. A snapshot whose member addresses differ from the topology is listed last, for information only.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery.</maml:para>
     </maml:description>
     <command:syntax>
@@ -7847,7 +7847,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Every command that changes a host locks the host and records its steps in a journal in /var/lib/etcdha, which only root can read. From any workstation, you can see who started a run, when, its current step, and its outcome. The newest 20 runs are kept. This cmdlet changes nothing.</maml:para>
+      <maml:para>Every command that changes a host locks the host and records its steps in a journal in /var/lib/etcdha, which only root can read. One execution of a command is called a run. From any workstation, you can see who started a run, when, its current step, and its outcome. The newest 20 runs are kept. This cmdlet changes nothing.</maml:para>
       <maml:para>The commands that return an EtcdOperation also record their phases in the staging folder's journal (journal.jsonl). Member and HostName are empty in those rows.</maml:para>
       <maml:para>A run with the state Running holds the lock. ExpiresAt is the time when the lock expires unless the run renews it.</maml:para>
       <maml:para>Interrupted means that the workstation or the connection was lost, or the host restarted. The next run reports the interruption, cleans up, and continues.</maml:para>
@@ -7870,7 +7870,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Newest</maml:name>
           <maml:description>
-            <maml:para>The number of runs to return from each journal, newest first.</maml:para>
+            <maml:para>The number of runs (executions of a command) to return from each journal, newest first.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -7930,7 +7930,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -7969,7 +7969,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Newest</maml:name>
         <maml:description>
-          <maml:para>The number of runs to return from each journal, newest first.</maml:para>
+          <maml:para>The number of runs (executions of a command) to return from each journal, newest first.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -8029,7 +8029,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -8069,7 +8069,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One run of a command on a cluster, as recorded in the journal of a host or of the workstation.</maml:para>
+          <maml:para>One execution ("run") of a cmdlet on a cluster, as recorded in the journal of a host or of the workstation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8323,7 +8323,7 @@
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>all in the current location</dev:defaultValue>
+          <dev:defaultValue>all staging folders in the current location</dev:defaultValue>
         </command:parameter>
       </command:syntaxItem>
     </command:syntax>
@@ -8338,7 +8338,7 @@
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>all in the current location</dev:defaultValue>
+        <dev:defaultValue>all staging folders in the current location</dev:defaultValue>
       </command:parameter>
     </command:parameters>
     <command:inputTypes>
@@ -8455,7 +8455,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -8539,7 +8539,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -8623,7 +8623,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -8720,7 +8720,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -8901,7 +8901,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ReplaceCa</maml:name>
           <maml:description>
-            <maml:para>Replaces a different CA in the staging folder.</maml:para>
+            <maml:para>Replaces the CA in the staging folder if that CA differs from the one that you import.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -8985,7 +8985,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ReplaceCa</maml:name>
         <maml:description>
-          <maml:para>Replaces a different CA in the staging folder.</maml:para>
+          <maml:para>Replaces the CA in the staging folder if that CA differs from the one that you import.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -9107,7 +9107,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Refresh</maml:name>
           <maml:description>
-            <maml:para>Updates the topology's file and its existing staging folder from the hosts.</maml:para>
+            <maml:para>Reads the cluster's current state from the hosts, and updates the topology file and the existing staging folder to match.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -9370,7 +9370,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Refresh</maml:name>
         <maml:description>
-          <maml:para>Updates the topology's file and its existing staging folder from the hosts.</maml:para>
+          <maml:para>Reads the cluster's current state from the hosts, and updates the topology file and the existing staging folder to match.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -9996,7 +9996,7 @@
     <maml:description>
       <maml:para>The command shows the plan of Get-EtcdPlan and asks for confirmation, unless -Confirm:$false is given. It then checks the hosts as Test-EtcdHost does, makes the changes, verifies every file, and waits until etcd is healthy. -WhatIf shows the plan and changes nothing.</maml:para>
       <maml:para>If the cluster already matches the topology, the command only verifies its files and its health. If a host fails, the other hosts are still installed, as long as no running member has to restart. Run the command again to resume. If a member does not become healthy, the error has the last lines of its log.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun with every step, file check and health check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -10017,7 +10017,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -10069,7 +10069,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>DisableBootstrap</maml:name>
           <maml:description>
-            <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
+            <maml:para>Changes each member's initial-cluster-state from 'new' to 'existing', which restarts that member once. A cluster is installed with 'new', as in the kubeadm HA etcd guide. With 'new', the members would start an empty cluster if a majority of them lost their data at the same time. This switch has no effect while a new cluster is being installed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10139,7 +10139,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -10200,7 +10200,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -10248,7 +10248,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>DisableBootstrap</maml:name>
         <maml:description>
-          <maml:para>Switches every member that still has initial-cluster-state=new to existing, with one restart each. The first build writes new, as the kubeadm guide does. With that value, a majority that loses its data at the same time starts an empty cluster by itself. The switch has no effect in the first build.</maml:para>
+          <maml:para>Changes each member's initial-cluster-state from 'new' to 'existing', which restarts that member once. A cluster is installed with 'new', as in the kubeadm HA etcd guide. With 'new', the members would start an empty cluster if a majority of them lost their data at the same time. This switch has no effect while a new cluster is being installed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10320,7 +10320,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -10519,7 +10519,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -10640,7 +10640,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -10755,12 +10755,12 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet writes a systemd drop-in and a KubeletConfiguration, restarts the kubelet, and verifies that it runs. As in the kubeadm guide, the drop-in is named 20-etcd-service-manager.conf, so systemd reads it after kubeadm's drop-in.</maml:para>
+      <maml:para>The cmdlet writes a systemd drop-in and a KubeletConfiguration, restarts the kubelet, and verifies that it runs. As in the kubeadm HA etcd guide, the drop-in is named 20-etcd-service-manager.conf, so systemd reads it after kubeadm's drop-in.</maml:para>
       <maml:para>By default, the KubeletConfiguration is stored outside kubelet.service.d, because systemd would read a *.conf file there as a drop-in. Use the kubelet field of the topology to set other paths, the cgroup driver, the container runtime and additional settings (see about_EtcdHa_Topology).</maml:para>
-      <maml:para>The files follow the kubeadm guide for the kubelet version on the host. Up to 1.26, there is only a drop-in with flags. Since 1.27, there is also a KubeletConfiguration. A leftover KubeletConfiguration that no drop-in uses is kept and has no effect.</maml:para>
+      <maml:para>The files depend on the kubelet version on the host, as in that guide. Up to kubelet 1.26, there is only a drop-in with flags. Since 1.27, there is also a KubeletConfiguration. A leftover KubeletConfiguration that no drop-in uses is kept and has no effect.</maml:para>
       <maml:para>The container runtime and cgroup driver are detected on the host: containerd, CRI-O, Docker with cri-dockerd, or Docker alone before Kubernetes 1.24. An unsupported kubelet flag, several runtimes, or a cgroup driver that does not match the runtime causes an error before anything is changed.</maml:para>
       <maml:para>A drop-in or KubeletConfiguration with custom settings is also replaced, and a warning lists the settings that are dropped. The old file is kept next to the new one, with the first digits of its hash appended to its name. systemd ignores that file.</maml:para>
-      <maml:para>The kubelet is restarted only if a file changed, if it is not running, or if it runs without this configuration. It counts as started when it listens on its healthz port and its journal reports a completed startup, or otherwise after it has run for 0.75 seconds. If it does not start, the error includes its journal.</maml:para>
+      <maml:para>The kubelet is restarted only if a file changed, if it is not running, or if it runs without this configuration. It counts as started when it listens on its healthz port and its systemd journal reports a completed startup, or otherwise after it has run for 0.75 seconds. If it does not start, the error includes its journal.</maml:para>
       <maml:para>If etcd is running, the kubelets restart one at a time, each after the cluster is healthy. By default, the cmdlet prompts for confirmation only before it disrupts a running etcd.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
@@ -10794,7 +10794,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
+            <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10865,7 +10865,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -10938,7 +10938,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
+          <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11010,7 +11010,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -11165,7 +11165,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. Data that the cluster token identifies as the member's own is always used. No data is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -11193,7 +11193,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
+            <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11264,7 +11264,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -11337,7 +11337,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies how to handle data that an earlier member left on a host where no member is installed. Refuse (the default) reports an error that names the owner of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. The member's own data, identified by the cluster token, is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. Data that the cluster token identifies as the member's own is always used. No data is deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -11361,7 +11361,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the running cluster loses its quorum, after waiting for a safe moment. Without this switch, such a change is refused.</maml:para>
+          <maml:para>Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear. Without this switch, such a change is refused.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11433,7 +11433,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -11548,10 +11548,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The command first inspects every host again. It refuses the plan if a file is neither as it was when the plan was made nor as the plan leaves it, or if the plan's file was edited. Run the same plan again to resume an interrupted run.</maml:para>
+      <maml:para>The cmdlet first inspects every host again. Each file must be either unchanged since the plan was made, or already in its planned state; otherwise the plan is refused. A plan file that was edited is also refused. If the cmdlet is interrupted, run the same plan again to resume.</maml:para>
       <maml:para>The phases are those of Install-EtcdCluster, without the checks of Test-EtcdHost. All members of a new cluster start together. Running members restart one at a time, the leader last. The command then verifies every file and waits until etcd is healthy.</maml:para>
       <maml:para>-WhatIf shows the steps that are left and changes nothing. A plan that loses the quorum, such as the restart of a single member, is refused without -AllowQuorumLoss.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdRun with every step, file check and health check. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun with every step, file check and health check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -11951,7 +11951,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -12050,7 +12050,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -12626,7 +12626,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -12699,7 +12699,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -12839,7 +12839,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -12912,7 +12912,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -13028,7 +13028,7 @@
     </command:details>
     <maml:description>
       <maml:para>The document contains the client URL of every member. It also contains the paths, on the control plane host, of the etcd CA certificate and the API server's client certificate and key. Add controlPlaneEndpoint and your other control plane settings to it.</maml:para>
-      <maml:para>kubeadm refuses an external etcd below a minimum version, which depends on kubeadm's patch release. If the topology's etcd is too old for the control plane, a warning shows the Update-EtcdCluster command that upgrades it.</maml:para>
+      <maml:para>kubeadm refuses an external etcd that is older than a minimum version. That minimum depends on kubeadm's patch release. If the topology's etcd is too old for the control plane, a warning shows the Update-EtcdCluster command that upgrades etcd.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -13464,7 +13464,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet writes MEMBER/kubeadmcfg.yaml with the content that the kubeadm guide shows. The same topology always produces the same file. A file that is up to date is not changed.</maml:para>
+      <maml:para>The cmdlet writes MEMBER/kubeadmcfg.yaml with the content that the kubeadm HA etcd guide shows. The same topology always produces the same file. A file that is up to date is not changed.</maml:para>
       <maml:para>The cmdlet also saves the topology, including its initial-cluster-token, as topology.yaml. If the token was generated and the folder already has one, the folder's token is used. The result contains the topology with that token, so pipe it to the next step.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
@@ -13486,7 +13486,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterConfigurationOnly</maml:name>
           <maml:description>
-            <maml:para>Writes only ClusterConfiguration, as the kubeadm guide did for v1beta1 and v1beta2. That format has a bug: without InitConfiguration, kubeadm uses the name and address of the machine that it runs on, so every member's certificates name HOST0 (kubernetes/website#31287).</maml:para>
+            <maml:para>Writes only ClusterConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug: without InitConfiguration, kubeadm uses the name and address of the machine that it runs on, so every member's certificates name HOST0 (kubernetes/website#31287).</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13497,7 +13497,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -13558,7 +13558,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ClusterConfigurationOnly</maml:name>
         <maml:description>
-          <maml:para>Writes only ClusterConfiguration, as the kubeadm guide did for v1beta1 and v1beta2. That format has a bug: without InitConfiguration, kubeadm uses the name and address of the machine that it runs on, so every member's certificates name HOST0 (kubernetes/website#31287).</maml:para>
+          <maml:para>Writes only ClusterConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug: without InitConfiguration, kubeadm uses the name and address of the machine that it runs on, so every member's certificates name HOST0 (kubernetes/website#31287).</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13570,7 +13570,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -13643,7 +13643,7 @@
         <maml:title>---------- Example 1: Write all configurations ----------</maml:title>
         <dev:code>$topology | New-EtcdKubeadmConfig -StagingPath ./etcd-staging</dev:code>
         <dev:remarks>
-          <maml:para>Writes staging/infra0/kubeadmcfg.yaml and so on.</maml:para>
+          <maml:para>Writes ./etcd-staging/infra0/kubeadmcfg.yaml, and a corresponding file for each other member.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -13861,7 +13861,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
         <maml:name>InputObject</maml:name>
         <maml:description>
-          <maml:para>An object whose properties provide the other parameters, such as a row from Import-Csv.</maml:para>
+          <maml:para>A piped object, such as a row from Import-Csv. Its properties supply the values of parameters such as -Name and -Address.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSObject</command:parameterValue>
         <dev:type>
@@ -14203,7 +14203,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CommandTimeout</maml:name>
           <maml:description>
-            <maml:para>The time limit for one command on a host. By default, each step has its own limit. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>The time limit for one command on a host. By default, the limit depends on the command. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -14439,7 +14439,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CommandTimeout</maml:name>
         <maml:description>
-          <maml:para>The time limit for one command on a host. By default, each step has its own limit. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>The time limit for one command on a host. By default, the limit depends on the command. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -14648,7 +14648,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -14709,7 +14709,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -14782,7 +14782,7 @@
         <maml:title>---------- Example 1: Write all manifests ----------</maml:title>
         <dev:code>$topology | New-EtcdStaticPodManifest -StagingPath ./etcd-staging</dev:code>
         <dev:remarks>
-          <maml:para>Writes staging/infra0/etcd.yaml and so on.</maml:para>
+          <maml:para>Writes ./etcd-staging/infra0/etcd.yaml, and a corresponding file for each other member.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -14825,7 +14825,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet validates names, addresses, ports, versions, SANs and validity periods. It does not connect to any host.</maml:para>
-      <maml:para>By default, each build gets a unique initial-cluster-token. Two builds with the same addresses and token would have the same IDs, so leftover data from the first could join the second.</maml:para>
+      <maml:para>By default, each new cluster gets a unique initial-cluster-token. Two clusters with the same addresses and token would have the same IDs, so a member with leftover data from the first cluster could join the second.</maml:para>
       <maml:para>The staging folder stores the token, so a script produces the same files when you run it again. -NoInitialClusterToken omits the token, as the kubeadm guide does.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
@@ -14866,7 +14866,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest version verified against kubeadm</dev:defaultValue>
+          <dev:defaultValue>the newest Kubernetes version for which EtcdHa was tested against kubeadm</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubeadmApiVersion</maml:name>
@@ -14878,7 +14878,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest that the Kubernetes version supports</dev:defaultValue>
+          <dev:defaultValue>the newest kubeadm API version that the Kubernetes version supports</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ImageRepository</maml:name>
@@ -14902,7 +14902,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>kubeadm's tag for the Kubernetes version</dev:defaultValue>
+          <dev:defaultValue>the etcd image tag that kubeadm uses for the Kubernetes version</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="DataDir">
           <maml:name>DataDirectory</maml:name>
@@ -15010,7 +15010,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyHost</maml:name>
           <maml:description>
-            <maml:para>The member whose host gets the CA's private key. Default: a first build chooses the first member.</maml:para>
+            <maml:para>The member whose host gets the CA's private key. By default, the first member gets the key when a new cluster is installed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15068,7 +15068,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generation</maml:name>
           <maml:description>
-            <maml:para>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</maml:para>
+            <maml:para>The format of the kubelet's configuration. Flags113, Flags115 and Flags123 put flags in the systemd drop-in, as for Kubernetes 1.13, 1.15 and 1.23. ConfigFile uses a KubeletConfiguration file, as for 1.27 and later. Auto (the default) chooses by the kubelet version on the host.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
@@ -15111,7 +15111,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubeletSetting</maml:name>
           <maml:description>
-            <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They need kubelet 1.27 or later. Fields that running etcd depends on are refused.</maml:para>
+            <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. Requires kubelet 1.27 or later. You cannot override the fields that EtcdHa sets in order to run etcd.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
           <dev:type>
@@ -15183,7 +15183,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>InitialClusterToken</maml:name>
           <maml:description>
-            <maml:para>The initial-cluster-token. By default, a unique token is generated for each build.</maml:para>
+            <maml:para>The initial-cluster-token. By default, a unique token is generated for each new cluster.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15341,7 +15341,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest version verified against kubeadm</dev:defaultValue>
+          <dev:defaultValue>the newest Kubernetes version for which EtcdHa was tested against kubeadm</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubeadmApiVersion</maml:name>
@@ -15353,7 +15353,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest that the Kubernetes version supports</dev:defaultValue>
+          <dev:defaultValue>the newest kubeadm API version that the Kubernetes version supports</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ImageRepository</maml:name>
@@ -15377,7 +15377,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>kubeadm's tag for the Kubernetes version</dev:defaultValue>
+          <dev:defaultValue>the etcd image tag that kubeadm uses for the Kubernetes version</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="DataDir">
           <maml:name>DataDirectory</maml:name>
@@ -15485,7 +15485,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaKeyHost</maml:name>
           <maml:description>
-            <maml:para>The member whose host gets the CA's private key. Default: a first build chooses the first member.</maml:para>
+            <maml:para>The member whose host gets the CA's private key. By default, the first member gets the key when a new cluster is installed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15543,7 +15543,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generation</maml:name>
           <maml:description>
-            <maml:para>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</maml:para>
+            <maml:para>The format of the kubelet's configuration. Flags113, Flags115 and Flags123 put flags in the systemd drop-in, as for Kubernetes 1.13, 1.15 and 1.23. ConfigFile uses a KubeletConfiguration file, as for 1.27 and later. Auto (the default) chooses by the kubelet version on the host.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
@@ -15586,7 +15586,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubeletSetting</maml:name>
           <maml:description>
-            <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They need kubelet 1.27 or later. Fields that running etcd depends on are refused.</maml:para>
+            <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. Requires kubelet 1.27 or later. You cannot override the fields that EtcdHa sets in order to run etcd.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
           <dev:type>
@@ -15805,7 +15805,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>the newest version verified against kubeadm</dev:defaultValue>
+        <dev:defaultValue>the newest Kubernetes version for which EtcdHa was tested against kubeadm</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubeadmApiVersion</maml:name>
@@ -15817,7 +15817,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>the newest that the Kubernetes version supports</dev:defaultValue>
+        <dev:defaultValue>the newest kubeadm API version that the Kubernetes version supports</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ImageRepository</maml:name>
@@ -15841,7 +15841,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>kubeadm's tag for the Kubernetes version</dev:defaultValue>
+        <dev:defaultValue>the etcd image tag that kubeadm uses for the Kubernetes version</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="DataDir">
         <maml:name>DataDirectory</maml:name>
@@ -15942,7 +15942,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CaKeyHost</maml:name>
         <maml:description>
-          <maml:para>The member whose host gets the CA's private key. Default: a first build chooses the first member.</maml:para>
+          <maml:para>The member whose host gets the CA's private key. By default, the first member gets the key when a new cluster is installed.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16002,7 +16002,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Generation</maml:name>
         <maml:description>
-          <maml:para>The generation of the kubelet's files: Flags113, Flags115 or Flags123 (flags in the drop-in, as for these Kubernetes versions), ConfigFile (since 1.27), or Auto (default), which chooses by the kubelet version on the host.</maml:para>
+          <maml:para>The format of the kubelet's configuration. Flags113, Flags115 and Flags123 put flags in the systemd drop-in, as for Kubernetes 1.13, 1.15 and 1.23. ConfigFile uses a KubeletConfiguration file, as for 1.27 and later. Auto (the default) chooses by the kubelet version on the host.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
         <dev:type>
@@ -16038,7 +16038,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubeletSetting</maml:name>
         <maml:description>
-          <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. They need kubelet 1.27 or later. Fields that running etcd depends on are refused.</maml:para>
+          <maml:para>Additional KubeletConfiguration fields, such as @{ failCgroupV1 = $false }. Use a nested hashtable for nested fields. Requires kubelet 1.27 or later. You cannot override the fields that EtcdHa sets in order to run etcd.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">IDictionary</command:parameterValue>
         <dev:type>
@@ -16110,7 +16110,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>InitialClusterToken</maml:name>
         <maml:description>
-          <maml:para>The initial-cluster-token. By default, a unique token is generated for each build.</maml:para>
+          <maml:para>The initial-cluster-token. By default, a unique token is generated for each new cluster.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16254,7 +16254,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CommandTimeout</maml:name>
         <maml:description>
-          <maml:para>The time limit for one command on a host. By default, each step has its own limit. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>The time limit for one command on a host. By default, the limit depends on the command. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -16381,7 +16381,7 @@
       <maml:para>By default, a database is defragmented if at least 45% and 100 MiB of it are free. Above 80% of the quota, 20% is enough. Other members are reported as Unchanged.</maml:para>
       <maml:para>etcd writes the live data to a new file next to the old one. A member without enough disk space for that file is not defragmented.</maml:para>
       <maml:para>The kubelet restarts an etcd that does not respond for 80 seconds. The cmdlet estimates the duration from the speed of the first member, and refuses a member that would take more than 60 seconds. In that case, use -Offline, which stops etcd, defragments it with the tool in its image, and starts it again.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DatabaseFullDefrag.</maml:para>
     </maml:description>
     <command:syntax>
@@ -16437,7 +16437,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Pause</maml:name>
           <maml:description>
-            <maml:para>The pause between members, which lets delayed clients catch up. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>The pause after defragmenting one member and before the next. It lets clients that were delayed catch up. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -16520,7 +16520,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -16617,7 +16617,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Pause</maml:name>
         <maml:description>
-          <maml:para>The pause between members, which lets delayed clients catch up. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>The pause after defragmenting one member and before the next. It lets clients that were delayed catch up. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -16701,7 +16701,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -16987,9 +16987,9 @@
       <maml:para>Scheduled backups do not need the workstation. At each interval, the leader's host saves a snapshot, verifies it, and records the backup in the etcd key /etcdha/last-backup. The other hosts take a backup if the current leader has recorded none within the interval, or if there is no leader.</maml:para>
       <maml:para>The hosts use the etcdctl in the etcd container and their existing client certificate. A backup that would fill the disk is skipped.</maml:para>
       <maml:para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so download them regularly with Copy-EtcdBackup.</maml:para>
-      <maml:para>Each host that was changed takes its first backup immediately, so that you see problems right away.</maml:para>
+      <maml:para>Each host that was changed takes its first backup immediately, so that you see problems at once.</maml:para>
       <maml:para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and Compare-EtcdCluster and Get-EtcdCluster check it. Without parameters, the command applies the recorded schedule.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -17010,7 +17010,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Interval</maml:name>
           <maml:description>
-            <maml:para>The time between backups, such as 1h or 6h. The timers of the hosts are staggered within the interval, and each can be delayed by up to one twelfth of it.</maml:para>
+            <maml:para>The time between backups, such as 1h or 6h. The hosts' timers fire at different times within the interval. Each timer also has a random delay of up to one twelfth of the interval.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -17082,7 +17082,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -17143,7 +17143,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Interval</maml:name>
         <maml:description>
-          <maml:para>The time between backups, such as 1h or 6h. The timers of the hosts are staggered within the interval, and each can be delayed by up to one twelfth of it.</maml:para>
+          <maml:para>The time between backups, such as 1h or 6h. The hosts' timers fire at different times within the interval. Each timer also has a random delay of up to one twelfth of the interval.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -17215,7 +17215,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -17603,12 +17603,12 @@
     <maml:description>
       <maml:para>The cluster size decreases by one. A leader transfers its leadership first. The removal is refused if too few healthy members would remain. During a Corrupt alarm, it is also refused for a healthy member whose data matches the majority.</maml:para>
       <maml:para>On the host, the cmdlet removes the manifest from the manifest folder and waits for etcd to exit. It then renames the certificates, the kubelet files and the data. Nothing is deleted. If the host is unreachable, the cmdlet reports that; do not bring that host back online unchanged.</maml:para>
-      <maml:para>A healthy member is stopped before it is removed, so that it finishes the requests it has accepted. If the others would have no quorum meanwhile, as in a cluster of two, it is removed while it runs, with a warning. If the command is interrupted between the two steps, run it again, or run Start-EtcdMember.</maml:para>
+      <maml:para>A healthy member is stopped before it is removed, so that it finishes the requests that it has accepted. If stopping the member would lose the quorum, as in a cluster of two, the member is removed while it is running, with a warning. If the command is interrupted between the stop and the removal, run the command again, or run Start-EtcdMember.</maml:para>
       <maml:para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the key.</maml:para>
       <maml:para>To uninstall a member from its host but keep it in the member list, use Uninstall-EtcdMember.</maml:para>
       <maml:para>To remove a member that is not in the topology, use -MemberId with the ID that Get-EtcdMember shows. Its host is not changed.</maml:para>
       <maml:para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to remove the member from the API servers.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
     </maml:description>
     <command:syntax>
@@ -17641,7 +17641,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>FinishUpgrade</maml:name>
           <maml:description>
-            <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
+            <maml:para>Removes the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back afterwards.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -17712,7 +17712,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -17785,7 +17785,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>FinishUpgrade</maml:name>
         <maml:description>
-          <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
+          <maml:para>Removes the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back afterwards.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -17857,7 +17857,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -18246,7 +18246,7 @@
       <maml:para>The cmdlet first runs the checks of Test-EtcdHost and saves a verified snapshot in the staging folder. The snapshot contains every secret of the cluster. If the snapshot fails, nothing is changed; -SkipSnapshot skips it. To resume an interrupted repair, run the same command on any workstation that has the staging folder.</maml:para>
       <maml:para>With -Address, the member moves to a replacement host. It needs new certificates, which requires the CA key. If the old host is reachable, the member is uninstalled from it, as with Remove-EtcdMember. The member keeps its name, its arguments and any DNS name, which must resolve to the new host.</maml:para>
       <maml:para>The result contains the new topology. Run Update-EtcdExternalConfig to update the API servers.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_ReplaceHost.</maml:para>
     </maml:description>
     <command:syntax>
@@ -18314,7 +18314,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>FinishUpgrade</maml:name>
           <maml:description>
-            <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
+            <maml:para>Repairs the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back afterwards.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -18402,7 +18402,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -18511,7 +18511,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>FinishUpgrade</maml:name>
         <maml:description>
-          <maml:para>Continues although an upgrade is unfinished and this is the last member with the old version of etcd. The upgrade cannot be rolled back afterwards.</maml:para>
+          <maml:para>Repairs the member even if it is the last one with the old etcd version in an unfinished upgrade. The upgrade cannot be rolled back afterwards.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -18595,7 +18595,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -18712,7 +18712,7 @@
     <maml:description>
       <maml:para>The next member restarts only after all previously healthy members have been healthy for 5 seconds. The leader restarts last and transfers its leadership first.</maml:para>
       <maml:para>The cmdlet verifies that each member has a new, healthy process. If a member does not recover, the remaining members are not restarted.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberRestart for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRestart for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
     <command:syntax>
@@ -18804,7 +18804,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -18937,7 +18937,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -19060,7 +19060,7 @@
       <maml:para>The revision is raised to a 14-digit number that is based on the workstation's clock. Clients that watch keys therefore never see the revision decrease, even if you restore the same snapshot twice.</maml:para>
       <maml:para>Kubernetes components cache data from before the restore. The command restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</maml:para>
       <maml:para>To resume an interrupted restore, run the same command on any workstation that has the staging folder.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdClusterRestore. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery.</maml:para>
     </maml:description>
     <command:syntax>
@@ -19128,7 +19128,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowForeignSnapshot</maml:name>
           <maml:description>
-            <maml:para>Accepts a snapshot of another cluster, which is a snapshot whose members all had other addresses. Also accepts a staging folder that belongs to another cluster.</maml:para>
+            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot is considered to belong to another cluster if none of the member addresses stored in it is in the topology.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19139,7 +19139,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the etcd image is too old to raise the revision. Use this only for a cluster that Kubernetes does not use.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch only for a cluster that Kubernetes does not use.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19306,7 +19306,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowForeignSnapshot</maml:name>
           <maml:description>
-            <maml:para>Accepts a snapshot of another cluster, which is a snapshot whose members all had other addresses. Also accepts a staging folder that belongs to another cluster.</maml:para>
+            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot is considered to belong to another cluster if none of the member addresses stored in it is in the topology.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19317,7 +19317,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the etcd image is too old to raise the revision. Use this only for a cluster that Kubernetes does not use.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch only for a cluster that Kubernetes does not use.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19473,7 +19473,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOldRevision</maml:name>
           <maml:description>
-            <maml:para>Continues even if the etcd image is too old to raise the revision. Use this only for a cluster that Kubernetes does not use.</maml:para>
+            <maml:para>Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch only for a cluster that Kubernetes does not use.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19665,7 +19665,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowForeignSnapshot</maml:name>
         <maml:description>
-          <maml:para>Accepts a snapshot of another cluster, which is a snapshot whose members all had other addresses. Also accepts a staging folder that belongs to another cluster.</maml:para>
+          <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot is considered to belong to another cluster if none of the member addresses stored in it is in the topology.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19677,7 +19677,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowOldRevision</maml:name>
         <maml:description>
-          <maml:para>Continues even if the etcd image is too old to raise the revision. Use this only for a cluster that Kubernetes does not use.</maml:para>
+          <maml:para>Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch only for a cluster that Kubernetes does not use.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19871,7 +19871,7 @@
     <maml:description>
       <maml:para>With -Address, the member moves to another IP address of the same host. With -NewName, the member is renamed. The member keeps its ID and its data, gets new certificates, and restarts once. The other members do not restart.</maml:para>
       <maml:para>The command is refused if the other members would not keep a quorum during the restart. If it is interrupted, run it again. To move a member to a different host, use Repair-EtcdMember -Address.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdMembershipChange. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -19991,7 +19991,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20152,7 +20152,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20321,7 +20321,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -20438,7 +20438,7 @@
     <maml:description>
       <maml:para>The cmdlet restores the manifest that Stop-EtcdMember moved, without changes. Healthy members are not affected. If an earlier run already started a member, the cmdlet only waits for it. If the whole cluster was stopped, start all members in one command.</maml:para>
       <maml:para>A member is refused if its data is missing, if it was removed from the cluster, or if the cluster was bootstrapped again. The error names the cmdlet that fixes the problem.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member that was started. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberStatus for each member that was started. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
     <command:syntax>
@@ -20519,7 +20519,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20640,7 +20640,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -20750,7 +20750,7 @@
       <maml:para>A stopped member stays in the cluster. It stays stopped, even across reboots, until you run Start-EtcdMember. The cmdlet refuses to stop members if the others would not have a quorum.</maml:para>
       <maml:para>The cmdlet transfers the leadership, moves the manifest to /etc/kubernetes/etcd.yaml.stopped, and waits for etcd to exit. If etcd does not exit, the manifest is restored. No process is killed.</maml:para>
       <maml:para>Get-EtcdMember, Get-EtcdCluster and Compare-EtcdCluster report the member as stopped, and no plan starts it. While it is stopped, the cluster tolerates one failure fewer.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberStatus for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberStatus for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
     <command:syntax>
@@ -20842,7 +20842,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20975,7 +20975,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -21256,7 +21256,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21452,7 +21452,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21647,7 +21647,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -22173,7 +22173,7 @@
       <maml:para>The system checks cover SSH, sudo, the shell, systemd, the member's address, swap, the host name (which is part of the pod name), cgroups, inotify limits, SELinux and AppArmor. The clock is compared with the median of all hosts, corrected for the response time.</maml:para>
       <maml:para>The software checks cover the kubelet and its version, kubeadm (if needed), the container runtime and its cgroup driver, the etcd image and the sandbox image.</maml:para>
       <maml:para>The resource checks cover the client, peer and metrics ports, free disk space and inodes, disk write latency, and write access for root. The cmdlet also reports existing data (by member ID and cluster ID), certificates, and files in the manifest folder.</maml:para>
-      <maml:para>Each host connects to the client port and peer port of every other host. If a host has no manifest and nothing listens on a port, systemd-socket-activate listens during the check, for at most 45 seconds.</maml:para>
+      <maml:para>Each host tests its connection to the client port and peer port of every other host. If a host has no manifest and nothing listens on such a port, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds.</maml:para>
       <maml:para>The write tests create and remove directories named .etcdha.*, but never in the manifest folder. Nothing is pulled, installed or configured.</maml:para>
       <maml:para>The hosts of one cluster are always checked together, even if they exceed -ThrottleLimit.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
@@ -22212,7 +22212,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how the installation will handle data that an earlier member left on a host. Data that will be moved aside or adopted is not an error.</maml:para>
+            <maml:para>Specifies how you will let Install-EtcdCluster handle etcd data that an earlier member left on a host. With MoveAside or Adopt, data that the installation will move aside or adopt is not reported as an error.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -22299,7 +22299,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22365,7 +22365,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how the installation will handle data that an earlier member left on a host. Data that will be moved aside or adopted is not an error.</maml:para>
+            <maml:para>Specifies how you will let Install-EtcdCluster handle etcd data that an earlier member left on a host. With MoveAside or Adopt, data that the installation will move aside or adopt is not reported as an error.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -22441,7 +22441,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22504,7 +22504,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies how the installation will handle data that an earlier member left on a host. Data that will be moved aside or adopted is not an error.</maml:para>
+          <maml:para>Specifies how you will let Install-EtcdCluster handle etcd data that an earlier member left on a host. With MoveAside or Adopt, data that the installation will move aside or adopt is not reported as an error.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -22588,7 +22588,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -22692,12 +22692,12 @@
       <command:verb>Test</command:verb>
       <command:noun>EtcdMemberFiles</command:noun>
       <maml:description>
-        <maml:para>Verifies the files and certificates that the kubeadm guide requires on every host.</maml:para>
+        <maml:para>Verifies the kubeadm configuration, certificates and keys that each member needs on its host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
       <maml:para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct mode. Certificates must chain to the host's CA, have the correct names and usages, and be currently valid. Each key must match its certificate.</maml:para>
-      <maml:para>The certificates directory must contain no other files, especially no unexpected CA key. Files in the staging folder are also compared. Private keys stay on the host.</maml:para>
+      <maml:para>The certificates directory must contain no other files, especially no unexpected CA key. The files on the hosts are also compared with their copies in the staging folder. Private keys stay on the host.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -22766,7 +22766,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22864,7 +22864,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22963,7 +22963,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -23003,7 +23003,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of checking a file or directory on a host against the file lists in the kubeadm guide.</maml:para>
+          <maml:para>The result of checking one file or directory on a host. The kubeadm HA etcd guide lists the files that each host should have.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -23063,7 +23063,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Every command that disrupts a member runs this same check. Go means that the step is safe now. Wait means that a condition that might be temporary blocks it. No means that it is not safe. Members that could not be queried do not count toward the quorum. The cmdlet changes nothing.</maml:para>
+      <maml:para>Every command that disrupts a member runs this same check. Allow means that the step is safe now. Wait means that a condition that might be temporary blocks it. Deny means that it is not safe. Members that could not be queried do not count toward the quorum. The cmdlet changes nothing.</maml:para>
       <maml:para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, it evaluates each member separately. -Step Add needs no member.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
@@ -23085,7 +23085,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Step</maml:name>
           <maml:description>
-            <maml:para>The step to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
+            <maml:para>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Restart</command:parameterValue>
@@ -23153,7 +23153,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23192,7 +23192,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if the step is safe now.</maml:para>
+            <maml:para>Returns one Boolean instead of rows. It is $true if the action that -Step names is safe now.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23203,7 +23203,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Step</maml:name>
           <maml:description>
-            <maml:para>The step to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
+            <maml:para>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Restart</command:parameterValue>
@@ -23271,7 +23271,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23310,7 +23310,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if the step is safe now.</maml:para>
+          <maml:para>Returns one Boolean instead of rows. It is $true if the action that -Step names is safe now.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -23322,7 +23322,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Step</maml:name>
         <maml:description>
-          <maml:para>The step to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
+          <maml:para>The action on the members to evaluate: Restart (the default), Stop, Add or Remove.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdQuorumStep</command:parameterValue>
         <dev:type>
@@ -23382,7 +23382,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -23483,7 +23483,7 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet checks every database page and the SHA-256 checksum at the end of the file. etcdctl snapshot status does not check that checksum.</maml:para>
-      <maml:para>Integrity is Verified if the file is exactly what etcd wrote. Unsealed means that the database is intact but has no checksum, for example because it was copied from a data directory. Invalid means that the file is damaged; Findings shows where.</maml:para>
+      <maml:para>Integrity is Verified if the file is exactly what etcd wrote. NoChecksum means that the database is intact but has no checksum, for example because it was copied from a data directory. Invalid means that the file is damaged; Findings shows where.</maml:para>
       <maml:para>With -Topology, the cmdlet compares the snapshot with the running members' hash of the same revision. HashCheck is then Match, Mismatch or Compacted. Compacted means that the members have compacted that revision; it does not indicate a problem with the file.</maml:para>
       <maml:para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that host's etcd binary. It checks the hash and the keys, tests a write, and then stops and removes the temporary etcd.</maml:para>
       <maml:para>Only root on that host can reach the temporary etcd, and the running member is not affected. /var/lib on the host needs free space of twice the snapshot size plus 1 GiB.</maml:para>
@@ -23944,7 +23944,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.</maml:para>
+            <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23956,7 +23956,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Allows the previous minor version as the target, like Update-EtcdCluster -Downgrade.</maml:para>
+            <maml:para>Allows the previous etcd minor version as the target, like Update-EtcdCluster -Downgrade.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24065,7 +24065,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.</maml:para>
+            <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24077,7 +24077,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Allows the previous minor version as the target, like Update-EtcdCluster -Downgrade.</maml:para>
+            <maml:para>Allows the previous etcd minor version as the target, like Update-EtcdCluster -Downgrade.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24186,7 +24186,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.</maml:para>
+          <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -24198,7 +24198,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Downgrade</maml:name>
         <maml:description>
-          <maml:para>Allows the previous minor version as the target, like Update-EtcdCluster -Downgrade.</maml:para>
+          <maml:para>Allows the previous etcd minor version as the target, like Update-EtcdCluster -Downgrade.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24360,7 +24360,7 @@
     <maml:description>
       <maml:para>The cluster stops, and clients can no longer reach it. Manifests, certificates, kubeadm configurations and data are renamed with a UTC time stamp, so you can recover them. To uninstall only some members and protect the quorum, use Uninstall-EtcdMember.</maml:para>
       <maml:para>The cmdlet also cleans up a partial installation. A second run reports Unchanged. The staging folder is kept; use Remove-EtcdStaging to remove it.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberRemoval for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -24675,11 +24675,11 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet moves the manifest out of the manifest folder and waits for etcd to exit. It then renames the kubelet drop-in and configuration, the certificates in the kubeadm guide, kubeadmcfg.yaml and the data directory with a UTC time stamp, and restarts the kubelet. It also cleans up a partial installation. A second run reports Unchanged.</maml:para>
-      <maml:para>The timer of Register-EtcdBackupSchedule is removed, but the backups stay on the host. The topology keeps the schedule, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</maml:para>
+      <maml:para>The cmdlet moves the manifest out of the manifest folder and waits for etcd to exit. It then adds a UTC time stamp to the names of the kubelet drop-in and configuration, the etcd certificates, kubeadmcfg.yaml and the data directory. Finally, it restarts the kubelet. It also cleans up a partial installation. A second run reports Unchanged.</maml:para>
+      <maml:para>The backup timer that Register-EtcdBackupSchedule installed is removed, but the backups stay on the host. The topology keeps the schedule, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</maml:para>
       <maml:para>The cmdlet first inspects all hosts and transfers the leadership if necessary. Without -AllowQuorumLoss, it refuses to continue if the cluster would lose its quorum or too few other members can be queried. The cluster size does not change. To remove a member from the cluster, use Remove-EtcdMember.</maml:para>
       <maml:para>To reinstall a member, first rename its data directory back, and then run Install-EtcdCluster. An existing member cannot start with an empty data directory ("has already been bootstrapped" in the etcd log).</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdMemberRemoval for each member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -24770,7 +24770,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -24903,7 +24903,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -25014,12 +25014,12 @@
       <command:verb>Unlock</command:verb>
       <command:noun>EtcdHost</command:noun>
       <maml:description>
-        <maml:para>Breaks the lock on hosts so that another run can change them before the lock expires.</maml:para>
+        <maml:para>Breaks the lock on hosts so that another command can change them before the lock expires.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>You rarely need this cmdlet. If a workstation or connection is lost, the lock expires after 40 seconds. Use this cmdlet for a run that is still connected but hangs. That run stops before its next step.</maml:para>
-      <maml:para>A step that is still running gets ten seconds to finish. If it does not finish, the host is not unlocked, because two runs would change it at the same time.</maml:para>
+      <maml:para>You rarely need this cmdlet. If a workstation or connection is lost, the lock expires after 40 seconds. Use this cmdlet if the command that holds the lock is still connected but hangs. That command stops before its next change.</maml:para>
+      <maml:para>A script that is still running on the host gets ten seconds to finish. If it does not finish, the host is not unlocked, because two commands would then change the host at the same time.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -25087,7 +25087,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -25196,7 +25196,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -25260,7 +25260,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One run of a command on a cluster, as recorded in the journal of a host or of the workstation.</maml:para>
+          <maml:para>One execution ("run") of a cmdlet on a cluster, as recorded in the journal of a host or of the workstation.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -25269,7 +25269,7 @@
         <maml:title>---------- Example 1: Break the lock of one host ----------</maml:title>
         <dev:code>$topology | Unlock-EtcdHost -Member infra1</dev:code>
         <dev:remarks>
-          <maml:para>Prompts for confirmation, breaks the lock, and returns the run that held it.</maml:para>
+          <maml:para>Prompts for confirmation, breaks the lock, and returns the journal entry of the command that held it.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -25493,7 +25493,7 @@
     </command:details>
     <maml:description>
       <maml:para>The timer and its script are removed from all hosts, and the schedule is removed from the topology. The backups stay on the hosts, in /var/lib/etcdha/backups.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -25759,8 +25759,8 @@
       <maml:para>Renewal also works if all certificates have expired or files are missing. To resume an interrupted run, run the command again.</maml:para>
       <maml:para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging folder. It also refuses a host if the peer certificate would not include an address that the host uses to reach the other members.</maml:para>
       <maml:para>With an external CA (New-EtcdCertificateRequest), the first run creates new keys and requests and does not change the hosts. Have the requests signed, import the certificates with Import-EtcdCertificate, and run the command again to copy them to the hosts.</maml:para>
-      <maml:para>After the members, the topology's control plane hosts get the API servers' client certificate, and every member is queried from each of them with it. A control plane host that cannot be reached is an error and does not stop the renewal on the other hosts. If the topology lists no control plane hosts, a warning says that their certificate was not checked.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdCertificateRenewal or EtcdCertificateRequest for each certificate, and an EtcdEndpointHealth for each query from a control plane host. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>After the members are renewed, the cmdlet copies the API servers' client certificate to the topology's control plane hosts. It then tests that certificate by querying every member from each of those hosts. An unreachable control plane host causes an error, but the other hosts are still renewed. If the topology lists no control plane hosts, a warning says that their certificate was not checked.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdCertificateRenewal or EtcdCertificateRequest for each certificate, and an EtcdEndpointHealth for each query from a control plane host. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_RenewExpiredCertificates.</maml:para>
     </maml:description>
     <command:syntax>
@@ -25896,7 +25896,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -26065,7 +26065,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. A piped result of an earlier step selects its own member.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -26202,13 +26202,13 @@
       <maml:para>RemoveOldCa makes every member trust only the new CA, with another restart, and deletes the key of the old CA.</maml:para>
       <maml:para>A rotation starts only if the cluster is healthy. The cmdlet first saves a verified snapshot in the staging folder. The snapshot contains every secret of the cluster. At the end, the cmdlet verifies that all members have the same data.</maml:para>
       <maml:para>Progress is recorded in the staging folder. To resume an interrupted or failed rotation, run the same command on any workstation that has the folder. Until the last phase has finished, -Undo rolls back to the old CA.</maml:para>
-      <maml:para>If the key of the old CA is on a host and not in the staging folder, it stays on the host as ca.key.etcdha-old until the rotation ends. From the second phase on, -Undo needs that key. Copy it into the staging folder as pki/etcd/old-ca.key.</maml:para>
+      <maml:para>If the old CA's key is only on a host and not in the staging folder, the key stays on that host as ca.key.etcdha-old until the rotation ends. Once Reissue has started, -Undo needs that key: copy it into the staging folder as pki/etcd/old-ca.key.</maml:para>
       <maml:para>If the CA has already expired, the members reject all clients and soon reject each other. The cmdlet then makes all changes in one step. It restarts all members together, and then the API servers.</maml:para>
       <maml:para>The API servers on the topology's control plane hosts get new files in each phase. An API server reads the CA only at startup, so the second phase first restarts them, one at a time. The cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml and waits until the new process answers /readyz.</maml:para>
       <maml:para>If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. If an API server is not a static pod, the rotation stops so that you can restart it yourself. An API server trusts the old CA until its first restart after the third phase (Update-EtcdExternalConfig -Restart).</maml:para>
       <maml:para>Other clients must trust the new CA before the second phase, and must have a certificate from it before the third phase. Use -Phase TrustBoth to get the new CA first.</maml:para>
-      <maml:para>The cmdlet reports connected clients by address, and an API server on a member's host by that host. It refuses to run the second or third phase until each client is named with -KnownClient or listed in the topology. After the third phase has started, the same applies to -Undo. If the topology lists no control plane hosts, a warning says so.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are one EtcdCaRotationResult for each phase and member. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet lists the clients that are connected to etcd by their address. An API server that runs on a member's host is listed by that host. Reissue and RemoveOldCa are refused until every client is named with -KnownClient or listed in the topology. Once RemoveOldCa has started, -Undo is refused in the same way. If the topology lists no control plane hosts, a warning says so.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdCaRotationResult for each phase and member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_RotateCa.</maml:para>
     </maml:description>
     <command:syntax>
@@ -26229,7 +26229,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Phase</maml:name>
           <maml:description>
-            <maml:para>The phase to run: either the phase that was started last, or the next phase. By default, all remaining phases run.</maml:para>
+            <maml:para>The phase of the CA rotation to run: TrustBoth, Reissue or RemoveOldCa. It must be the phase that was started last, or the next one. By default, all remaining phases run.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">All</command:parameterValue>
@@ -26277,7 +26277,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AbandonUnfinished</maml:name>
           <maml:description>
-            <maml:para>Starts a new rotation although the hosts record an unfinished one. Use this, with an empty staging folder, only if the staging folder of that rotation is lost: afterwards, it can be neither finished nor undone.</maml:para>
+            <maml:para>Starts a new CA rotation although the hosts record an unfinished one. Use this switch, with an empty staging folder, only if the staging folder of the unfinished rotation is lost. That rotation can then be neither finished nor undone.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26288,7 +26288,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KnownClient</maml:name>
           <maml:description>
-            <maml:para>The IP addresses of other clients that you update yourself. They must trust the target CA and have a certificate from it.</maml:para>
+            <maml:para>The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a certificate that the new CA signed. With -Undo, the same applies to the old CA.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">IPAddress[]</command:parameterValue>
           <dev:type>
@@ -26420,7 +26420,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KnownClient</maml:name>
           <maml:description>
-            <maml:para>The IP addresses of other clients that you update yourself. They must trust the target CA and have a certificate from it.</maml:para>
+            <maml:para>The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a certificate that the new CA signed. With -Undo, the same applies to the old CA.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">IPAddress[]</command:parameterValue>
           <dev:type>
@@ -26553,7 +26553,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Phase</maml:name>
         <maml:description>
-          <maml:para>The phase to run: either the phase that was started last, or the next phase. By default, all remaining phases run.</maml:para>
+          <maml:para>The phase of the CA rotation to run: TrustBoth, Reissue or RemoveOldCa. It must be the phase that was started last, or the next one. By default, all remaining phases run.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdCaRotationPhase</command:parameterValue>
         <dev:type>
@@ -26589,7 +26589,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AbandonUnfinished</maml:name>
         <maml:description>
-          <maml:para>Starts a new rotation although the hosts record an unfinished one. Use this, with an empty staging folder, only if the staging folder of that rotation is lost: afterwards, it can be neither finished nor undone.</maml:para>
+          <maml:para>Starts a new CA rotation although the hosts record an unfinished one. Use this switch, with an empty staging folder, only if the staging folder of the unfinished rotation is lost. That rotation can then be neither finished nor undone.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26601,7 +26601,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KnownClient</maml:name>
         <maml:description>
-          <maml:para>The IP addresses of other clients that you update yourself. They must trust the target CA and have a certificate from it.</maml:para>
+          <maml:para>The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a certificate that the new CA signed. With -Undo, the same applies to the old CA.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">IPAddress[]</command:parameterValue>
         <dev:type>
@@ -26793,7 +26793,7 @@
       <maml:para>With -Downgrade, you can go from etcd 3.6 or later to the previous minor version. After the snapshot, etcd converts its data, and the members are then downgraded one at a time. Until the last member is downgraded, you can roll back with -Undo.</maml:para>
       <maml:para>With -HoldLast, one member keeps the old version, so that you can still roll back with -Undo.</maml:para>
       <maml:para>The topology file and the staging folder are updated, and the result contains the new topology.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdRun for each version. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun for each etcd version that was installed. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_UpgradeRollback.</maml:para>
     </maml:description>
     <command:syntax>
@@ -26814,7 +26814,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.</maml:para>
+            <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26826,7 +26826,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Allows a downgrade to the previous minor version. Requires etcd 3.6 or later, which converts its data first.</maml:para>
+            <maml:para>Allows a downgrade to the previous etcd minor version. The cluster must run etcd 3.6 or later, which converts its data to the older format first.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26837,7 +26837,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HoldLast</maml:name>
           <maml:description>
-            <maml:para>Keeps the last member on its current version until you run the command again, so that a rollback stays possible.</maml:para>
+            <maml:para>Keeps the last member on its current etcd version until you run the command again, so that a rollback stays possible.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27009,7 +27009,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.</maml:para>
+            <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27021,7 +27021,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Allows a downgrade to the previous minor version. Requires etcd 3.6 or later, which converts its data first.</maml:para>
+            <maml:para>Allows a downgrade to the previous etcd minor version. The cluster must run etcd 3.6 or later, which converts its data to the older format first.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27032,7 +27032,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HoldLast</maml:name>
           <maml:description>
-            <maml:para>Keeps the last member on its current version until you run the command again, so that a rollback stays possible.</maml:para>
+            <maml:para>Keeps the last member on its current etcd version until you run the command again, so that a rollback stays possible.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27192,7 +27192,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Undo</maml:name>
           <maml:description>
-            <maml:para>Rolls back an upgrade or downgrade that is not finished. This is possible while at least one member still runs the previous version, for example after -HoldLast or a failure. If etcd has forgotten a downgrade and the staging folder is lost, specify the version with -EtcdVersion instead.</maml:para>
+            <maml:para>Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for example after -HoldLast or a failure. If etcd no longer reports an unfinished downgrade and the staging folder is lost, specify the etcd version to return to with -EtcdVersion instead.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27364,7 +27364,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The Kubernetes version whose etcd version and manifest the members get. With -EtcdVersion, this parameter selects only the manifest.</maml:para>
+          <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -27376,7 +27376,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Undo</maml:name>
         <maml:description>
-          <maml:para>Rolls back an upgrade or downgrade that is not finished. This is possible while at least one member still runs the previous version, for example after -HoldLast or a failure. If etcd has forgotten a downgrade and the staging folder is lost, specify the version with -EtcdVersion instead.</maml:para>
+          <maml:para>Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for example after -HoldLast or a failure. If etcd no longer reports an unfinished downgrade and the staging folder is lost, specify the etcd version to return to with -EtcdVersion instead.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27388,7 +27388,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Downgrade</maml:name>
         <maml:description>
-          <maml:para>Allows a downgrade to the previous minor version. Requires etcd 3.6 or later, which converts its data first.</maml:para>
+          <maml:para>Allows a downgrade to the previous etcd minor version. The cluster must run etcd 3.6 or later, which converts its data to the older format first.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27400,7 +27400,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HoldLast</maml:name>
         <maml:description>
-          <maml:para>Keeps the last member on its current version until you run the command again, so that a rollback stays possible.</maml:para>
+          <maml:para>Keeps the last member on its current etcd version until you run the command again, so that a rollback stays possible.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27637,11 +27637,11 @@
     <maml:description>
       <maml:para>The cmdlet updates one host at a time, starting with API servers that are not ready. It first queries every member from the host with the API server's client certificate. If all members respond, it replaces missing or invalid client files and sets --etcd-servers in /etc/kubernetes/manifests/kube-apiserver.yaml. Nothing else in the manifest changes. The old manifest is saved in /etc/kubernetes.</maml:para>
       <maml:para>The kubelet restarts the API server, which must answer /readyz before the next host is updated. If it does not, the old manifest is restored and the remaining hosts are not changed.</maml:para>
-      <maml:para>The last ready API server is not restarted while the others are down. If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. -Restart restarts an API server whose endpoints do not change by setting the annotation kubectl.kubernetes.io/restartedAt in its manifest.</maml:para>
+      <maml:para>The cmdlet does not restart the last ready API server while the others are down. If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation prompt says so. With -Restart, an API server is restarted even if its endpoints do not change; the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in its manifest.</maml:para>
       <maml:para>Finally, the cmdlet updates the kubeadm-config ConfigMap with kubectl on one of the hosts. If that is not possible, a warning shows what to change in the ConfigMap.</maml:para>
       <maml:para>An API server that uses none of the members is refused without -AllowOtherCluster, because it belongs to another etcd cluster and therefore to another Kubernetes cluster.</maml:para>
       <maml:para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</maml:para>
-      <maml:para>The result is one EtcdOperation. Its Details are an EtcdExternalConfigUpdate for each host and for the ConfigMap. A failed run is a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdExternalConfigUpdate for each host and for the ConfigMap. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
     </maml:description>
     <command:syntax>
@@ -27662,7 +27662,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The member whose API server client certificate is copied. Any member's certificate works. A control plane host that is also a member keeps its own certificate.</maml:para>
+            <maml:para>The member whose copy of the API server's client certificate is sent to the control plane hosts. Any member can be used. A control plane host that is also a member keeps its own certificate.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -27697,7 +27697,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Restart</maml:name>
           <maml:description>
-            <maml:para>Also restarts API servers that use the members already, for example after a restore.</maml:para>
+            <maml:para>Also restarts API servers whose etcd endpoints are already correct, for example after a restore.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27805,7 +27805,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The member whose API server client certificate is copied. Any member's certificate works. A control plane host that is also a member keeps its own certificate.</maml:para>
+          <maml:para>The member whose copy of the API server's client certificate is sent to the control plane hosts. Any member can be used. A control plane host that is also a member keeps its own certificate.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -27841,7 +27841,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Restart</maml:name>
         <maml:description>
-          <maml:para>Also restarts API servers that use the members already, for example after a restore.</maml:para>
+          <maml:para>Also restarts API servers whose etcd endpoints are already correct, for example after a restore.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
