@@ -210,12 +210,22 @@ function New-SoakJob {
         (New-XunitJob "soak-$project" $project ($byProject[$project] | ForEach-Object { '-method', $_ })) + @{ Outside = $true }
     }
     if ($byProject['Acceptance']) { New-PesterJob soak-acceptance $pwsh '-Soak' }
+    if ($byProject['Wine']) { New-WineJob }
 }
 
-# The Pester tests with the tag Soak count as one test.
+# Wine is downloaded here, because the job runs inside the lab's network.
+function New-WineJob {
+    if (-not (Test-LabPossible) -or [Runtime.InteropServices.RuntimeInformation]::OSArchitecture -ne 'X64') {
+        return @{ Name = 'soak-wine'; Skip = 'Wine needs the lab on an x86-64 machine' }
+    }
+    Invoke-Quietly $lab fetch wine | Out-Host
+    New-PesterJob soak-wine $pwsh '-Wine'
+}
+
+# The Pester tests with the tag Soak count as one test, and so do those with the tag Wine.
 function Find-SoakTest {
     $core, $cmdlets, $inLab | ForEach-Object { Find-Test $_ methods '-trait', 'tier=soak' }
-    'Acceptance'
+    'Acceptance', 'Wine'
 }
 
 function Invoke-Unit {

@@ -15,6 +15,9 @@ Runs only the tests with the tag Core. The module is imported from the package f
 .PARAMETER Soak
 Runs only the tests with the tag Soak, which are otherwise left out.
 
+.PARAMETER Wine
+Runs only the tests with the tag Wine, which are otherwise left out. Run "tests/Lab/lab fetch wine" first.
+
 .PARAMETER PowerShellVersion
 The version that must run the tests, such as 7.4.
 
@@ -30,6 +33,7 @@ param(
     [Parameter(Mandatory)] [string] $Package,
     [Parameter(ParameterSetName = 'Core')] [switch] $Core,
     [Parameter(ParameterSetName = 'Soak')] [switch] $Soak,
+    [Parameter(ParameterSetName = 'Wine')] [switch] $Wine,
     [string] $PowerShellVersion,
     [switch] $Tls12,
     [string] $ResultPath
@@ -62,7 +66,7 @@ $env:ETCDHA_TEST_TLS = if ($Tls12) { 'Tls12' } else { 'Tls13' }
 Import-Module $Pester
 $configuration = New-PesterConfiguration
 $configuration.Run.PassThru = $true
-$tag = if ($Core) { 'Core' } elseif ($Soak) { 'Soak' }
+$tag = if ($Core) { 'Core' } elseif ($Soak) { 'Soak' } elseif ($Wine) { 'Wine' }
 if ($tag) {
     # Discovery takes seconds in the files that read all the help.
     $configuration.Run.Path = @((Select-String "-Tag $tag" "$PSScriptRoot/*.Tests.ps1" -List).Path)
@@ -70,7 +74,7 @@ if ($tag) {
 }
 else {
     $configuration.Run.Path = $PSScriptRoot
-    $configuration.Filter.ExcludeTag = 'Soak'
+    $configuration.Filter.ExcludeTag = 'Soak', 'Wine'
 }
 
 if ($ResultPath) {
