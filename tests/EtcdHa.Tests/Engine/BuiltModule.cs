@@ -7,8 +7,8 @@ namespace EtcdHa.Tests.Engine;
 /// <summary>Where the built module is. The tests are compiled against its assemblies and load them from there, as PowerShell does.</summary>
 internal static class BuiltModule
 {
-    public static string Root { get; } = typeof(BuiltModule).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-        .Single(a => a.Key == "RepositoryRoot").Value!;
+    public static string Root { get; } = Path.GetFullPath(typeof(BuiltModule).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+        .Single(a => a.Key == "RepositoryRoot").Value!);
 
     public static string Manifest { get; } = Path.Combine(Root, "EtcdHa.psd1");
 

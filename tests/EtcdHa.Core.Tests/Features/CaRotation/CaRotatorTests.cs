@@ -73,5 +73,5 @@ public sealed class CaRotatorTests
     }
 
     private static Phase[] Phases(RotationState state, RotationRequest request)
-        => [.. new CaRotationProcedure(new(Make.Topology(), "/staging", null!, null!), request).PhasesOf(state).Where(phase => phase.IsNeeded)];
+        => [.. new CaRotationProcedure(new(Make.Topology(), Path.GetFullPath("/staging"), null!, null!), request).PhasesOf(state).Where(phase => phase.IsNeeded)];
 }
