@@ -80,7 +80,7 @@ catch { `$_ | Get-Error | Out-File error.txt }
         $isCorrect | Should -BeTrue
 
         # Linux takes over the topology and the staging folder, as a colleague would.
-        $rows = Import-EtcdTopology "$work/etcd.yaml" | Test-EtcdClusterHealth -StagingPath "$work/staging" -Wait -TimeoutSec 180
+        $rows = Import-EtcdTopology "$work/etcd.yaml" | Test-EtcdClusterHealth -StagingPath "$work/staging" -Wait -Timeout 180
         $rows.Healthy | Should -Be $true, $true, $true
     }
 
@@ -89,7 +89,7 @@ catch { `$_ | Get-Error | Out-File error.txt }
             $withoutKey = New-EtcdMember infra0 10.0.0.6 | New-EtcdTopology -Ssh @{ UserName = 'ubuntu'; Port = 2222; KnownHostsFile = 'known_hosts' }
             try { $withoutKey | Install-EtcdKubeletService -Confirm:$false } catch { $_.FullyQualifiedErrorId -replace ',.*' }
         }
-        $id | Should -Be 'SshNoIdentity'
+        $id | Should -Be 'SshIdentityNotFound'
     }
 
     It 'queries an agent whose pipe exists' {
@@ -183,6 +183,6 @@ catch { `$_ | Get-Error | Out-File error.txt }
             try { $topology | Test-EtcdClusterHealth @client } catch { $_.FullyQualifiedErrorId -replace ',.*' }
         }
         $ssh | Should -Be 'SshCryptographyFailed'
-        $key | Should -Be 'EtcdClientKeyNotLoaded'
+        $key | Should -Be 'ClientKeyLoadFailed'
     }
 }
