@@ -15,6 +15,12 @@ internal sealed class PowerShellSession : IDisposable
     public PowerShellSession(bool import = true, params Type[] testCommands)
     {
         var state = InitialSessionState.CreateDefault2();
+        if (OperatingSystem.IsWindows())
+        {
+            // A hosted runspace has the policy Restricted, which blocks the module's format file.
+            state.ExecutionPolicy = Microsoft.PowerShell.ExecutionPolicy.Bypass;
+        }
+
         foreach (Type type in testCommands)
         {
             var name = (CmdletAttribute)Attribute.GetCustomAttribute(type, typeof(CmdletAttribute))!;

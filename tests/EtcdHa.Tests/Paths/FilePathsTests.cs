@@ -59,7 +59,7 @@ public sealed class FilePathsTests : IDisposable
     [InlineData("new/staging/ -New", "new/staging")]
     [InlineData("odd[2] -New", "odd[2]")]
     public void A_relative_path_starts_at_the_sessions_location(string arguments, string expected) => Assert.Equal(
-        expected.Split(' ').Select(name => Path.Combine(_folder.FullName, name)),
+        expected.Split(' ').Select(name => Path.GetFullPath(name, _folder.FullName)),
         _session.Invoke("Resolve-TestPath " + arguments).RequireNoErrors().As<string>());
 
     [Theory]

@@ -36,14 +36,14 @@ public sealed class PlanCommandTests : CommandTest
     public void Another_plan_is_not_replaced_without_Force()
     {
         Session.Runspace.SessionStateProxy.SetVariable("plan", Plan());
-        Session.Runspace.SessionStateProxy.SetVariable("other", Plan() with { StagingPath = "/elsewhere" });
+        Session.Runspace.SessionStateProxy.SetVariable("other", Plan() with { StagingPath = Path.GetFullPath("/elsewhere") });
         Run("$plan | Export-EtcdPlan ./plan.json");
 
         ErrorRecord error = Refusal("$other | Export-EtcdPlan ./plan.json", "PlanFileAlreadyExists", "ExportEtcdPlan");
 
         Assert.Contains("plan.json", error.ErrorDetails.Message, StringComparison.Ordinal);
         Run("$other | Export-EtcdPlan ./plan.json -Force");
-        Assert.Equal("/elsewhere", One<EtcdPlan>("Import-EtcdPlan ./plan.json").StagingPath);
+        Assert.Equal(Path.GetFullPath("/elsewhere"), One<EtcdPlan>("Import-EtcdPlan ./plan.json").StagingPath);
     }
 
     [Theory]
@@ -160,7 +160,7 @@ public sealed class PlanCommandTests : CommandTest
     private static EtcdPlan Plan() => new()
     {
         Topology = Wanted,
-        StagingPath = "/staging",
+        StagingPath = Path.GetFullPath("/staging"),
         CreatedAt = DateTimeOffset.UnixEpoch,
         KeepsQuorum = true,
         Hosts = [new EtcdPlanHost { Member = Wanted.Members[1], HostName = "ubuntu@192.0.2.7", StateSha256 = "00", IsEtcdRunning = true }],

@@ -15,8 +15,8 @@ public sealed class NewEtcdSshTargetTests : IDisposable
         EtcdSshTarget target = One(
             $"New-EtcdSshTarget h -Port 2222 -UserName u -IdentityFile /k -KnownHostsFile /h1,/h2 -HostKeyPolicy Pinned -HostKeyFingerprint {Fingerprint} -ConnectTimeout 10s");
         Assert.Equal("u@h:2222", target.ToString());
-        Assert.Equal(["/k"], target.IdentityFile!);
-        Assert.Equal(["/h1", "/h2"], target.KnownHostsFile!);
+        Assert.Equal([Path.GetFullPath("/k")], target.IdentityFile!);
+        Assert.Equal([Path.GetFullPath("/h1"), Path.GetFullPath("/h2")], target.KnownHostsFile!);
         Assert.Equal(EtcdHostKeyPolicy.Pinned, target.HostKeyPolicy);
         Assert.Equal(Fingerprint, target.HostKeyFingerprint);
         Assert.Equal(TimeSpan.FromSeconds(10), target.ConnectTimeout);
@@ -42,8 +42,8 @@ public sealed class NewEtcdSshTargetTests : IDisposable
         EtcdSshTarget target = One(
             "New-EtcdSshTarget h -CertificateFile /c -IdentitiesOnly -IdentityAgent /agent -CommandTimeout 2m -SudoMode Password -JumpHost a,'u@b:2222' -AllowWeakAlgorithms:$false");
 
-        Assert.Equal(["/c"], target.CertificateFile!);
-        Assert.Equal((true, "/agent", TimeSpan.FromMinutes(2)), (target.IdentitiesOnly, target.IdentityAgent, target.CommandTimeout));
+        Assert.Equal([Path.GetFullPath("/c")], target.CertificateFile!);
+        Assert.Equal((true, Path.GetFullPath("/agent"), TimeSpan.FromMinutes(2)), (target.IdentitiesOnly, target.IdentityAgent, target.CommandTimeout));
         Assert.Equal((EtcdSudoMode.Password, false), (target.SudoMode, target.AllowWeakAlgorithms));
         Assert.Equal(["a", "u@b:2222"], target.JumpHost!.Select(hop => hop.ToString()));
     }
@@ -95,11 +95,11 @@ public sealed class NewEtcdSshTargetTests : IDisposable
     [InlineData("NONE", "none")]
     [InlineData("/etc/lab_config", "/etc/lab_config")]
     public void The_configuration_file_is_made_absolute_and_none_stays_none(string text, string file) =>
-        Assert.Equal(file, One("New-EtcdSshTarget h -ConfigFile " + text).ConfigFile);
+        Assert.Equal(file == "none" ? file : Path.GetFullPath(file), One("New-EtcdSshTarget h -ConfigFile " + text).ConfigFile);
 
     [Fact]
     public void A_relative_configuration_file_is_relative_to_the_location() =>
-        Assert.Equal("/etc/lab", One("$null = $ExecutionContext.SessionState.Path.SetLocation('/etc'); New-EtcdSshTarget h -ConfigFile lab").ConfigFile);
+        Assert.Equal(Path.Combine(AppContext.BaseDirectory, "lab"), One($"$null = $ExecutionContext.SessionState.Path.SetLocation('{AppContext.BaseDirectory}'); New-EtcdSshTarget h -ConfigFile lab").ConfigFile);
 
     private EtcdSshTarget One(string script) => _session.Invoke(script).RequireNoErrors().As<EtcdSshTarget>().Single();
 }
