@@ -19,10 +19,13 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
         Formatting.SessionTypes.Add();
     }
 
-    /// <summary>Called by PowerShell for every runspace that removes the module. What is loaded stays loaded.</summary>
+    /// <summary>
+    /// Called by PowerShell for every runspace that removes the module. Assemblies that are already loaded are not unloaded.
+    /// </summary>
     public void OnRemove(PSModuleInfo psModuleInfo) => AssemblyLoadContext.Default.Resolving -= ResolveCore;
 
-    // Resolve only EtcdHa.Core for the default context. Other missing assemblies do not belong to this module.
+    // Loads EtcdHa.Core when the default load context cannot find it. Any other missing assembly is ignored, because it does not belong to
+    // this module.
     private static Assembly? ResolveCore(AssemblyLoadContext context, AssemblyName name) =>
         name.Name == DependencyLoadContext.EntryAssembly ? DependencyLoadContext.Instance.LoadFromAssemblyName(name) : null;
 
@@ -30,17 +33,20 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
     {
         public const string EntryAssembly = "EtcdHa.Core";
 
-        // One context per process: an assembly cannot be unloaded while a runspace uses it, and Import-Module -Force reuses it.
+        // The process has only one such load context, which Import-Module -Force reuses. An assembly cannot be unloaded while a runspace
+        // uses it.
         public static readonly DependencyLoadContext Instance = new();
 
         private static readonly string Folder =
             Path.Combine(Path.GetDirectoryName(typeof(ModuleLifecycle).Assembly.Location)!, "Dependencies");
 
-        // A package also contains ReadyToRun builds of some dependencies, for the platform that it was built on.
+        // The folder with precompiled (ReadyToRun) dependencies for this platform. It exists only if the package was built on the same
+        // platform.
         private static readonly string Compiled =
             Path.Combine(Folder, $"net{Environment.Version.Major}-{RuntimeInformation.RuntimeIdentifier}");
 
-        // Assemblies that are not in the folder (.NET, PowerShell, EtcdHa.Model) are shared: null falls back to the default context.
+        // Loads an assembly from the module's Dependencies folder. For any other assembly (.NET, PowerShell, EtcdHa.Model), returns null,
+        // so that the default load context supplies it.
         protected override Assembly? Load(AssemblyName assemblyName)
         {
             string file = assemblyName.Name + ".dll";

@@ -7,8 +7,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Everything that an operation needs to work on one cluster. The context owns nothing: its creator closes the connections, and
-/// copies made with <c>with</c> share them.</summary>
+/// <summary>
+/// Everything that an operation needs to work on one cluster. The context does not own its connections: the code that created the context
+/// closes them. Copies made with <c>with</c> share the same connections.
+/// </summary>
 /// <param name="StagingPath">The staging folder, as an absolute path. It need not exist.</param>
 /// <param name="Hosts">The SSH connections to the members' hosts.</param>
 /// <param name="Etcd">The client for etcd's API.</param>
@@ -20,21 +22,23 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
 
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>The run that makes the changes, as recorded in the hosts' locks and journals.</summary>
+    /// <summary>
+    /// The identity and log of the cmdlet execution that makes the changes, as recorded in the hosts' locks and journals.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The context is for an operation that only reads.</exception>
     public HostRun Run { get => field ?? throw new InvalidOperationException("This operation may not change a host."); init; }
 
     /// <summary>SSH access to hosts other than the members' hosts.</summary>
     public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }
 
-    /// <summary>The cluster guard that the command has passed; null if there is none.</summary>
+    /// <summary>The <see cref="ClusterGuard"/> that ran the safety checks for this command; null if the checks have not run.</summary>
     public ClusterGuard? Guard => Hosts.Guard as ClusterGuard;
 
     public StagingFolder Staging => new(StagingPath);
 
     public OperationLog Log => new(Events.Verbose, Events.Warning);
 
-    /// <summary>Returns a copy of this context with another topology of the same cluster.</summary>
+    /// <summary>Returns a copy of this context that uses a different topology object for the same cluster.</summary>
     public ClusterContext With(EtcdTopology topology) => this with { Topology = topology };
 
     /// <summary>Returns a copy of this context with other event callbacks.</summary>
@@ -76,7 +80,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         IEnumerable<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> work, CancellationToken cancellationToken)
         => ParallelHosts.ForEachHostAsync(members, Settings.ThrottleLimit, Events, work, cancellationToken);
 
-    /// <summary>Works on hosts in parallel, as <see cref="ForEachHostAsync"/> does, and then ends the step if one of them failed.</summary>
+    /// <summary>Works on hosts in parallel, as <see cref="ForEachHostAsync"/> does, and throws afterwards if any host failed.</summary>
     /// <exception cref="HostsFailedException">A host failed and was reported.</exception>
     public async Task OnHostsAsync(
         IEnumerable<EtcdMember> members, Func<EtcdMember, HostSession, CancellationToken, Task> work, CancellationToken cancellationToken)
@@ -88,8 +92,8 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     }
 
     /// <summary>
-    /// Disrupts one member at a time, as <see cref="QuorumGuard.RollAsync"/> does. If a member fails, that member and the skipped members
-    /// after it are reported to <see cref="RunEvents.HostFailed"/>.
+    /// Restarts or stops one member at a time, as <see cref="QuorumGuard.RollAsync"/> does. If a member fails, the remaining members are
+    /// skipped. The failed member and the skipped members are reported to <see cref="RunEvents.HostFailed"/>.
     /// </summary>
     public Task RollAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt,
@@ -99,7 +103,7 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
             (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name)),
             cancellationToken, areCutOff, step);
 
-    /// <summary>Observes the hosts of a request in parallel.</summary>
+    /// <summary>Inspects, in parallel, the hosts of the members that <paramref name="request"/> lists.</summary>
     /// <returns>The results in the order of the request's members. Failed hosts are omitted.</returns>
     public async Task<IReadOnlyList<T>> ObserveHostsAsync<T>(
         PlanRequest request, Func<HostSession, MemberTarget, CancellationToken, Task<T>> observe, CancellationToken cancellationToken)

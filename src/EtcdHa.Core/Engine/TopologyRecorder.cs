@@ -3,10 +3,15 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Records a decision or a fact in both copies of a topology: the operator's file and the one in the staging folder.</summary>
+/// <summary>
+/// Saves a value, such as the cluster ID, in both copies of a topology: the operator's file and the copy in the staging folder.
+/// </summary>
 internal static class TopologyRecorder
 {
-    /// <summary>Applies one change to each copy that exists. Everything else in the copies stays as it is.</summary>
+    /// <summary>
+    /// Applies a change to both saved copies of a topology, if they exist: the operator's file and the copy in the staging folder. All
+    /// other fields stay unchanged.
+    /// </summary>
     /// <param name="topology">The topology that the command works with.</param>
     /// <param name="stagingPath">The absolute path of the staging folder.</param>
     /// <param name="change">Sets the fields to record. It is called once for each copy.</param>
@@ -26,7 +31,9 @@ internal static class TopologyRecorder
         return change(topology);
     }
 
-    /// <summary>Records that the cluster has been bootstrapped. A copy that has a cluster ID already keeps it.</summary>
+    /// <summary>
+    /// Saves the ID of a newly bootstrapped cluster in both copies of the topology. An existing cluster ID is not overwritten.
+    /// </summary>
     /// <inheritdoc cref="Record"/>
     public static EtcdTopology RecordClusterId(EtcdTopology topology, string stagingPath, string clusterId, Action<string> warn)
         => Record(topology, stagingPath, copy => copy with { ClusterId = copy.ClusterId ?? clusterId }, warn);
@@ -49,7 +56,9 @@ internal static class TopologyRecorder
             : topology;
     }
 
-    /// <summary>Applies one change to the operator's file only, for a command that writes the staged copy itself.</summary>
+    /// <summary>
+    /// Applies one change only to the operator's topology file. Used by commands that write the staging folder's copy themselves.
+    /// </summary>
     /// <inheritdoc cref="Record" path="/param"/>
     public static void RecordInFile(EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)
     {

@@ -33,10 +33,13 @@ internal sealed record HostQuery<T>(string Script, Func<HostAnswer, T> Read) : H
 /// <summary>A host's response to one round trip of queries.</summary>
 internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(State.Host, Text)
 {
-    /// <summary>The output of each script, keyed by the script's text.</summary>
+    /// <summary>The output of each query script that ran on the host, keyed by the script's text.</summary>
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Merges an earlier response into this one: its paths, its units, and its output for the given scripts.</summary>
+    /// <summary>
+    /// Merges an earlier response from the host into a copy of this response. From the earlier response, it takes the state of paths and
+    /// systemd units, and the output of the given scripts.
+    /// </summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
     {
         State = State with

@@ -20,7 +20,8 @@ internal static class FileRetry
         }
         catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows() && File.Exists(target))
         {
-            // Unlike File.Move, this works while readers allow deletion. Without a backup name, a failure could lose the old file.
+            // Fall back to File.Replace, which works even while a reader has the target open with FileShare.Delete. Give it a backup file
+            // name, because otherwise a failure could lose the target's old content.
             string old = source + ".old.tmp";
             File.Replace(source, target, old, ignoreMetadataErrors: true);
             TryDelete(old);
@@ -42,7 +43,7 @@ internal static class FileRetry
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The file stays.
+            // Ignore the error: a leftover temporary file must not make the operation fail.
         }
     }
 

@@ -2,11 +2,16 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Finds the current control plane hosts and backup schedule. Commands record them in the topology file and the staging folder,
-/// so a <c>$topology</c> variable may be older than both.</summary>
+/// <summary>
+/// Reads the current control plane hosts and backup schedule from the topology file and the staging folder. Commands update these settings
+/// on disk, so the values in a <c>$topology</c> variable may be outdated.
+/// </summary>
 internal static class RecordedSettings
 {
-    /// <summary>Returns the topology with the settings from its file. Settings that the file lacks come from the staged copy.</summary>
+    /// <summary>
+    /// Returns the topology with the control plane hosts and backup schedule from its topology file. Settings that the file lacks come from
+    /// the copy in the staging folder.
+    /// </summary>
     /// <param name="stagingPath">The staging folder. It need not exist.</param>
     public static EtcdTopology Apply(EtcdTopology topology, string stagingPath)
     {

@@ -20,7 +20,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     private readonly StagingFiles _files = folder.Files;
     private readonly (string Coming, string Leaving) _names = isRollback ? (Old, New) : (New, Old);
 
-    /// <summary>Base names of the two CAs' files.</summary>
+    /// <summary>The file names of the old CA and the new CA, without extensions.</summary>
     public static IReadOnlyList<string> Names { get; } = [Old, New];
 
     /// <summary>The CA that remains after the rotation.</summary>
@@ -32,12 +32,15 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public string TargetPem => Certificate(_names.Coming);
     public string OutgoingPem => Certificate(_names.Leaving);
 
-    /// <summary>The most recently started phase, whether or not it completed; null if no rotation is in progress.</summary>
+    /// <summary>
+    /// The most recently started phase of the CA rotation, whether or not it completed; null if no rotation is in progress.
+    /// </summary>
     public EtcdCaRotationPhase? CurrentPhase
     {
         get
         {
-            // The new CA certificate marks a rotation in progress: it is written last and deleted first.
+            // A rotation is in progress only while new-ca.crt exists. That file is written last when a rotation starts, and deleted first
+            // when it ends.
             if (Certificate(New).Length == 0)
             {
                 return null;
@@ -50,7 +53,9 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>Whether the old CA has been replaced, and only its leftover files remain to be deleted.</summary>
+    /// <summary>
+    /// Whether a CA rotation has replaced the old CA, but the old CA's files have not been deleted from the staging folder yet.
+    /// </summary>
     public bool IsCleanupPending => CurrentPhase is null && CertificateDocument.TryRead(Certificate(Old), out _) is { } old
         && CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.Sha256 != old.Sha256;
 
@@ -58,12 +63,14 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public bool HasOldKey => _files.Exists(folder.CaPath(Old, ".key"));
 
     /// <summary>
-    /// Whether the final phase was ever started, even if it is now being rolled back. If so, a running process may trust only the new CA,
-    /// regardless of what its files now contain.
+    /// Whether the rotation ever started to remove the old CA from the hosts, even if the rotation is now being rolled back. If so, a
+    /// running process may trust only the new CA, regardless of what its CA file now contains.
     /// </summary>
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
 
-    /// <summary>Throws if the key of the target CA is missing, because the rotation could not sign certificates.</summary>
+    /// <summary>
+    /// Throws if the key of the CA that remains after the rotation is missing, because the rotation could not sign certificates.
+    /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>.</exception>
     public void RequireKey(EtcdTopology topology)
     {
@@ -83,15 +90,15 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         DateTimeOffset? end = CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.NotAfter;
         StagedCa.Pair current = folder.Ca.ReadPair(end < now ? end.Value : now);
 
-        // Files from an interrupted start of a rotation were never used, so they can be deleted.
+        // Delete the files of any earlier CA rotation that was interrupted during its setup. Those files were never used.
         DeleteFiles();
         Copy(folder.CaKeyPath, folder.CaPath(Old, ".key"));
         _files.WriteText(
             folder.CaPath(Old, ".crt"),
             string.Concat(Pem.Certificates(current.CertificatePem).Select(der => Pem.Write(Pem.Certificate, der))));
 
-        // Only the serial number and the subject key identifier distinguish two CAs with the same name. Some kubeadm versions did not set
-        // them.
+        // Always give the new CA a random serial number and a subject key identifier, although some kubeadm versions do not. Only these
+        // fields distinguish the new CA from the old CA, which has the same name.
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         rules = rules with
         {
@@ -102,12 +109,12 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     }
 
     /// <summary>
-    /// Sets the staged CA files, and the members' copies of the CA certificate, to their content for the given phase. Files that already
-    /// match are not changed.
+    /// Updates the CA files in the staging folder, including each member's copy of the CA certificate, for the given phase of the CA
+    /// rotation. Files that are already up to date are not changed.
     /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>: the old or the new CA is missing; nothing was
     /// written.</exception>
-    public void Enter(EtcdCaRotationPhase pass, EtcdTopology topology)
+    public void Enter(EtcdCaRotationPhase phase, EtcdTopology topology)
     {
         if (Names.FirstOrDefault(name => Certificate(name).Length == 0) is { } missing)
         {
@@ -115,18 +122,18 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
 
         AdoptCaKey();
-        if (pass == EtcdCaRotationPhase.RemoveOldCa && !isRollback)
+        if (phase == EtcdCaRotationPhase.RemoveOldCa && !isRollback)
         {
             _files.WriteText(folder.CaPath(Old, Dropped), "CA rotation: removal of the old CA from the hosts has started.\n");
         }
 
-        string trusted = pass switch
+        string trusted = phase switch
         {
             EtcdCaRotationPhase.TrustBoth => OutgoingPem + TargetPem,
             EtcdCaRotationPhase.Reissue => TargetPem + OutgoingPem,
             _ => TargetPem,
         };
-        Copy(folder.CaPath(pass == EtcdCaRotationPhase.TrustBoth ? _names.Leaving : _names.Coming, ".key"), folder.CaKeyPath);
+        Copy(folder.CaPath(phase == EtcdCaRotationPhase.TrustBoth ? _names.Leaving : _names.Coming, ".key"), folder.CaKeyPath);
         _files.WriteText(folder.CaCertificatePath, trusted);
         IEnumerable<string> copies = topology.Members.Select(m => folder.CertificatePath(m, KubeadmCertificates.CaName));
         foreach (string copy in copies.Where(_files.Exists))
@@ -138,8 +145,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// <summary>Ends the rotation by deleting its files, including the key of the outgoing CA.</summary>
     public void DeleteFiles()
     {
-        // Delete the new CA certificate first: without it, no rotation is in progress and the rotation's keys are no longer used. Delete
-        // the old CA certificate last, because it shows that the cleanup is incomplete.
+        // Delete new-ca.crt first, because a CA rotation counts as in progress only while that file exists. Delete old-ca.crt last, because
+        // a leftover old-ca.crt tells the next command that this cleanup was interrupted.
         string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + Dropped, Old + ".crt"];
         foreach (string file in inOrder)
         {
@@ -149,7 +156,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
 
     private string Certificate(string name) => _files.ReadText(folder.CaPath(name, ".crt")) ?? "";
 
-    // After a missing-key error, the operator puts the key at ca.key. Copy that key to the rotation file of the CA that it matches.
+    // An operator can supply a missing CA key by saving it as ca.key. This method finds out whether that key belongs to the old CA or the
+    // new CA, and copies it to old-ca.key or new-ca.key if that file is missing.
     private void AdoptCaKey()
     {
         if (folder.ReadPublicKey(folder.CaKeyPath) is not { } key)
@@ -166,7 +174,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    // If the source key is missing because it is stored externally, the destination key is deleted too.
+    // Copies a CA key file. If the source file does not exist because the key is kept outside the staging folder, this method deletes the
+    // destination file instead.
     private void Copy(string from, string to)
     {
         if (_files.Read(from) is not { } key)

@@ -9,10 +9,10 @@ public enum EtcdBackupScheduleState
     /// <summary>A host could not be inspected.</summary>
     Unknown,
 
-    /// <summary>A host's last run failed.</summary>
+    /// <summary>The last backup attempt on a host failed.</summary>
     Failing,
 
-    /// <summary>The newest backup is more than two intervals old, or no backup exists.</summary>
+    /// <summary>No backup exists, or the newest backup is older than twice the backup interval.</summary>
     Stale,
 
     /// <summary>A host has no running backup timer.</summary>

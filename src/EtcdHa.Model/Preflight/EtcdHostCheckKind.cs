@@ -87,6 +87,6 @@ public enum EtcdHostCheckKind
     /// <summary>The manifest folder has no other files. The kubelet runs every manifest in the folder.</summary>
     ManifestFolder,
 
-    /// <summary>Not a check: one row that stands for all checks that passed on a host. Its value is their number.</summary>
+    /// <summary>A summary row that stands for all checks that passed on a host. The row's Value is the number of passed checks.</summary>
     Summary,
 }

@@ -39,7 +39,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The size in bytes of the database that is closest to its quota; null if no member reported a size.</summary>
     public long? DbSize { get; init; }
 
-    /// <summary>The quota in bytes of the database that <see cref="DbSize"/> refers to.</summary>
+    /// <summary>The storage quota, in bytes, of the member whose database size is shown in <see cref="DbSize"/>.</summary>
     public long? DbSizeQuota { get; init; }
 
     /// <summary>The number of Raft entries that the slowest member has not applied yet; null if unknown.</summary>
@@ -72,7 +72,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The problems in one line; empty when there is none.</summary>
     public string Reason => string.Join("; ", Problems);
 
-    /// <summary>What the status does not cover. A note does not change <see cref="State"/>.</summary>
+    /// <summary>Notes about what was not checked. A note does not change <see cref="State"/>.</summary>
     public IReadOnlyList<string> Notes { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>When the cluster was queried, in UTC.</summary>

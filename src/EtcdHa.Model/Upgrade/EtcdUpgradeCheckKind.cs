@@ -3,13 +3,16 @@ namespace EtcdHa;
 /// <summary>The checks that run before an etcd upgrade.</summary>
 public enum EtcdUpgradeCheckKind
 {
-    /// <summary>The upgrade path: one minor version at a time, including the patch versions that etcd requires first.</summary>
+    /// <summary>
+    /// Reports the etcd versions that the upgrade passes through: one minor version at a time, plus any patch releases that etcd requires
+    /// first.
+    /// </summary>
     UpgradePath,
 
     /// <summary>Whether all members are healthy and agree with each other, and no alarm is active.</summary>
     Health,
 
-    /// <summary>Whether all members run the same version. Mixed versions mean that an upgrade is in progress.</summary>
+    /// <summary>Whether all members run the same etcd version. Mixed versions mean that an upgrade is in progress.</summary>
     Version,
 
     /// <summary>Whether the new etcd version accepts the topology's arguments, and which arguments it has renamed.</summary>
@@ -24,9 +27,9 @@ public enum EtcdUpgradeCheckKind
     /// <summary>Whether the hosts have enough free disk space.</summary>
     DiskSpace,
 
-    /// <summary>The etcd maintainers' advisories for the new version.</summary>
+    /// <summary>Reports any advisories that the etcd maintainers have published for the new etcd version.</summary>
     Advisory,
 
-    /// <summary>How long a rollback remains possible.</summary>
+    /// <summary>Reports up to which point the upgrade can still be rolled back.</summary>
     Rollback,
 }

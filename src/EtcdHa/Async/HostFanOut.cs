@@ -3,15 +3,15 @@ using EtcdHa.Errors;
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Runs the same work on many hosts in parallel and writes the rows in input order. A failed host causes a non-terminating error that names
-/// the host, and the other hosts continue.
+/// Runs the same work on many hosts in parallel and writes the output objects in the order of the hosts. A failed host causes a
+/// non-terminating error that names the host, and the other hosts continue.
 /// </summary>
 internal static class HostFanOut
 {
     /// <summary>The default value of -ThrottleLimit.</summary>
     public const int DefaultThrottleLimit = 16;
 
-    /// <summary>Runs the work for every item and waits until all items are done.</summary>
+    /// <summary>Calls <paramref name="work"/> for all items in parallel, and waits until every call has finished.</summary>
     public static async Task RunAsync<T>(
         IPipeline pipeline,
         string activity,
@@ -41,7 +41,8 @@ internal static class HostFanOut
                 }
                 catch (Exception e) when (!cancellationToken.IsCancellationRequested)
                 {
-                    // An unrequested cancellation is an untranslated timeout. Report it as an error of this host.
+                    // If the user did not cancel the command, the cancellation came from an internal timeout. Report that timeout as an
+                    // error for this host.
                     bool isTimeout = e is OperationCanceledException && !token.IsCancellationRequested;
                     Exception error = isTimeout ? new TimeoutException(e.Message, e) : e;
                     if (error is not OperationCanceledException)

@@ -7,35 +7,45 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Async;
 
-/// <summary>Runs asynchronous work on the thread pool while the pipeline thread carries out, in order, every PowerShell call the work
-/// makes. PowerShell allows these calls on the pipeline thread only.</summary>
-/// <param name="work">Cancelled when the work must stop, for any reason.</param>
-/// <param name="stop">Cancelled by Ctrl+C. Only the pump listens to it, so no callback of the work can delay it.</param>
+/// <summary>
+/// Runs a cmdlet's asynchronous code on the thread pool. Every PowerShell call that this code makes is forwarded, in order, to the pipeline
+/// thread, because PowerShell allows these calls only on that thread.
+/// </summary>
+/// <param name="work">Cancelled when the asynchronous code must stop, for any reason.</param>
+/// <param name="stop">Cancelled by Ctrl+C. Only this class listens to this token, so a slow cancellation callback in the asynchronous code
+/// cannot delay the response to Ctrl+C.</param>
 internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource work, CancellationToken stop) : IPipeline
 {
-    /// <summary>How long the work can continue after Ctrl+C. The prompt must return within 2 s.</summary>
+    /// <summary>
+    /// How long a cmdlet's asynchronous code may keep running after Ctrl+C. The PowerShell prompt must return within 2 s.
+    /// </summary>
     public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>How long work may clean up after the pipeline ended early (an error, Select-Object -First).</summary>
+    /// <summary>
+    /// How long a cmdlet's asynchronous code may take to clean up after the pipeline has ended early, for example because of an error or
+    /// Select-Object -First.
+    /// </summary>
     public static readonly TimeSpan CleanUpTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long the work may run without progress of its own before the pump shows progress for it.</summary>
+    /// <summary>How long a cmdlet may run without reporting progress before a generic progress bar is shown.</summary>
     public static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(1);
 
     private const int WaitActivityId = 0x45544343;
 
-    // A null item means that the work has ended. The collection is never disposed, because abandoned work can still use it.
+    // The queue of PowerShell calls for the pipeline thread. A null item means that the cmdlet's asynchronous code has ended. The queue is
+    // never disposed, because code that ignored its cancellation may still add to it.
     private readonly BlockingCollection<Action?> _calls = [];
     private readonly Dictionary<int, ProgressRecord> _openActivities = [];
     private readonly long _start = Stopwatch.GetTimestamp();
     private long _lastWaitReport = Stopwatch.GetTimestamp();
     private volatile bool _closed;
 
-    /// <summary>Runs the work to its end. Called on the pipeline thread.</summary>
+    /// <summary>Runs a cmdlet's asynchronous code and waits until it ends. Call this method on the pipeline thread.</summary>
     /// <exception cref="PipelineStoppedException">The command was stopped.</exception>
     public void Run(Func<IPipeline, CancellationToken, Task> asyncWork)
     {
-        // Task.Run: no SynchronizationContext and no pipeline-thread scheduler reaches the work.
+        // Use Task.Run, so that the cmdlet's asynchronous code does not inherit the pipeline thread's SynchronizationContext or task
+        // scheduler.
         Task task = Task.Run(() => asyncWork(this, work.Token), CancellationToken.None);
         _ = task.ContinueWith(
             _ => _calls.Add(null), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -100,7 +110,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         cmdlet.WriteProgress(record);
     });
 
-    public Task<bool> ShouldProcessAsync(string target, string action) => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(target, action));
+    public Task<bool> ShouldProcessAsync(string target, string action)
+        => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(target, action));
 
     public Task<bool> ShouldProcessAsync(string description, string question, string caption)
         => InvokeOnPipelineThread(() => cmdlet.ShouldProcess(description, question, caption));
@@ -112,7 +123,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     [DoesNotReturn]
     public void ThrowTerminatingError(ErrorRecord error) => throw new TerminatingErrorException(error);
 
-    // Any long wait shows progress, also in work that reports none itself.
+    // Waits for the next PowerShell call from the asynchronous work. If the wait is long and the work reports no progress, shows a progress
+    // bar.
     private Action? NextCall()
     {
         Action? call;
@@ -140,9 +152,9 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     private Task<T> InvokeOnPipelineThread<T>(Func<T> question)
     {
-        // Run continuations asynchronously, so that the work does not continue on the pipeline thread.
+        // Run continuations asynchronously. Otherwise the code that awaits the answer would continue on the pipeline thread.
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        // If the work is cancelled, cancel the prompt too, because it will never be answered.
+        // If the cmdlet is cancelled, stop waiting for the pipeline thread's answer, because that answer will never come.
         CancellationTokenRegistration registration = work.Token.Register(() => answer.TrySetCanceled(work.Token));
         Post(() =>
         {
@@ -163,11 +175,12 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         return answer.Task;
     }
 
-    // Cancels the work and gives it time to clean up. Work that does not stop is abandoned: its exception is observed and its pipeline
-    // calls are ignored.
+    // Cancels the cmdlet's asynchronous task and gives it time to clean up. If the task does not stop in time, it is left running, and its
+    // exceptions and PowerShell calls are ignored.
     private void EndEarly(Task task)
     {
-        // Asynchronously: a callback that hangs (a socket that will not close) must not hold the pipeline thread.
+        // Cancel asynchronously, so that a hanging cancellation callback, such as a socket that does not close, cannot block the pipeline
+        // thread.
         _ = work.CancelAsync();
         Task ended = task.ContinueWith(
             t => _ = t.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -195,7 +208,7 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
             }
             catch (PipelineStoppedException)
             {
-                // A stopped pipeline accepts no more calls; the host clears its own progress then.
+                // Stop closing progress bars: a stopped pipeline accepts no more calls, and PowerShell clears the remaining bars itself.
                 break;
             }
         }
@@ -223,7 +236,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
         catch (OperationCanceledException e)
         {
-            // An unrequested cancellation is an untranslated timeout. Report it, or the command would appear to have succeeded.
+            // A cancellation that the user did not request comes from an internal timeout. Report it, or the command would appear to have
+            // succeeded.
             cmdlet.Terminate(ErrorRecords.From(new TimeoutException(e.Message, e), null));
         }
         catch (Exception e)

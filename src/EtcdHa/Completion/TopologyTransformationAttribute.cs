@@ -10,16 +10,20 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class TopologyTransformationAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Whether a piped result that describes one member is an error.</summary>
+    /// <summary>Whether the parameter rejects a piped result object that describes a single member instead of a whole cluster.</summary>
     public bool RefusesMemberResults { get; set; }
 
-    /// <summary>Whether the first argument may belong to another parameter, as in <c>$topology | Backup-EtcdCluster ./backups</c>. A
-    /// text is then a topology path only if it ends in .yaml or .yml, or names a topology file. Any other text is left to the
-    /// other parameter.</summary>
+    /// <summary>
+    /// Whether the cmdlet's first positional argument can be something other than a topology, as in
+    /// <c>$topology | Backup-EtcdCluster ./backups</c>. If so, a string is treated as a topology path only if it ends in .yaml or .yml, or
+    /// names an existing topology file.
+    /// </summary>
     public bool SharesPosition { get; set; }
 
-    /// <summary>Whether the other parameter names a YAML file to write, so that only the content identifies a topology
-    /// file.</summary>
+    /// <summary>
+    /// Whether the cmdlet's first positional argument may also be the path of a YAML file to write (see <see cref="SharesPosition"/>). If
+    /// so, the argument is recognized as a topology only by the file's content, not by its .yaml extension.
+    /// </summary>
     public bool OtherIsYamlFile { get; set; }
 
     /// <summary>Reads the topology file that a string or FileInfo names. PowerShell converts any other input.</summary>
@@ -72,7 +76,8 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
         }
         catch (SessionStateException)
         {
-            // An SSH target such as host:22 looks like a path on a drive that does not exist.
+            // PowerShell cannot resolve the argument as a path, so it is not a topology file. For example, PowerShell reads the SSH target
+            // host:22 as a path on a nonexistent drive named "host".
             return false;
         }
     }

@@ -7,13 +7,13 @@ namespace EtcdHa.Formatting;
 /// <summary>Writes the lines of the text views in Views.xml. Scripts should use the typed properties instead.</summary>
 public static partial class TextViews
 {
-    // PowerShell wraps a line that fills the last column of a window that is 100 columns wide.
+    // The maximum line length for a window of 100 columns. PowerShell wraps a line that fills the last column.
     private const int Width = 99;
 
     /// <summary>The summary of a cluster.</summary>
     public static IReadOnlyList<string> Cluster(EtcdClusterStatus cluster) => [.. StatusSummary.Of(cluster).SelectMany(Wrap)];
 
-    /// <summary>One entry of the numbered list: what to do, which data is lost, and the command.</summary>
+    /// <summary>The lines for one numbered recovery option: what to do, which data is lost, and the command.</summary>
     public static IReadOnlyList<string> RecoveryOption(EtcdRecoveryOption option)
     {
         if (option.Method == EtcdRecoveryMethod.None)
@@ -33,7 +33,7 @@ public static partial class TextViews
             .. Field("Found", string.Join(", ", found.OfType<string>())),
             .. Field("Data loss", option.DataLoss.Length > 0 ? option.DataLoss : "none"),
 
-            // The command is not wrapped here, so that it can be copied from a wide window.
+            // Do not wrap the recovery command, so that the user can copy it as one line from a wide window.
             .. option.Command.Length > 0 ? [$"   Command:    {option.Command}"] : Array.Empty<string>(),
         ];
     }
@@ -59,7 +59,7 @@ public static partial class TextViews
         return Wrap(prefix, line[prefix.Length..]);
     }
 
-    // PowerShell's own wrapping would not indent the continuation lines.
+    // Wraps a text and indents the continuation lines. PowerShell's own line wrapping would not indent them.
     private static IEnumerable<string> Wrap(string prefix, string text)
     {
         int width = Width - prefix.Length;

@@ -59,7 +59,10 @@ internal sealed class EtcdClientCredentials : IDisposable
     /// <summary>The client certificate with its private key.</summary>
     internal X509Certificate2 Certificate { get; } = null!;
 
-    /// <summary>The certificate for TLS. A context is always sent, whereas a list is filtered by the CAs that the server names.</summary>
+    /// <summary>
+    /// The client certificate, wrapped in a certificate context for the TLS handshake. .NET always sends a certificate that is given as a
+    /// context. A certificate in ClientCertificates would be sent only if the server names that certificate's CA.
+    /// </summary>
     internal SslStreamCertificateContext ClientCertificate { get; } = null!;
 
     internal X509Certificate2Collection Intermediates => [.. _clientChain.Skip(1)];

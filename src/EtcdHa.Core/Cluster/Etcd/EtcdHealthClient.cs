@@ -148,7 +148,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     private async Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, TimeSpan? commandTimeout, EtcdError errorId, string what,
-        Func<EtcdConnection, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+        Func<EtcdConnection, CancellationToken, Task<T>> query, CancellationToken cancellationToken)
     {
         TimeSpan timeout = commandTimeout ?? DefaultCommandTimeout;
         using CancellationTokenSource deadline = Deadline(timeout, cancellationToken);
@@ -158,7 +158,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         try
         {
             using EtcdConnection connection = await EtcdConnection.OpenAsync(endpoint, credentials, limit.Token);
-            return await ask(connection, limit.Token);
+            return await query(connection, limit.Token);
         }
         catch (EtcdConnectionException error)
         {
@@ -187,8 +187,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Performs the linearizable read of the health check. The read only counts, so it never fetches the value of a user's key "health". It
-    /// is retried during an election. A learner gets a serializable read instead.
+    /// Performs the health check's linearizable read of the key "health". The request asks only for a count, so it never fetches a user's
+    /// value. The read is retried during a leader election. On a learner, a serializable read is used instead.
     /// </summary>
     private static async Task<ReadOutcome> ReadAsync(EtcdConnection connection, long start, CancellationToken cancellation)
     {
@@ -228,8 +228,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Returns the member's status, and requests it again if the read is still pending. A leader that has lost its followers steps down
-    /// only after an election timeout.
+    /// Returns the member's status. If the health check's read is slow, the status is requested again shortly before the timeout. The first
+    /// status may be outdated, because a leader that has lost its followers steps down only after an election timeout.
     /// </summary>
     private static async Task<StatusResponse?> LatestStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)
@@ -282,9 +282,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     private static async Task<string?> RefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(limit);
-        patience.CancelAfter(RefusalTimeout);
-        return await EtcdConnection.FindRefusalAsync(endpoint, credentials, patience.Token);
+        using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(limit);
+        attemptLimit.CancelAfter(RefusalTimeout);
+        return await EtcdConnection.FindRefusalAsync(endpoint, credentials, attemptLimit.Token);
     }
 
     // Only transport errors have a DebugException. Errors that the server returns have none.

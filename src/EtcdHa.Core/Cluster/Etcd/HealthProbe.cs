@@ -20,10 +20,11 @@ internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Ti
 internal sealed class HealthProbe(
     IEtcdHealthClient client, ISshConnector? through, SshTargetResolver targets, EtcdSshTarget? from = null, bool directFirst = false)
 {
-    // A short timeout for the direct attempt leaves time for SSH when a firewall drops packets to the client port.
+    // The timeout for a direct connection to a member's client port. It is short, so that there is time left to retry through SSH if a
+    // firewall drops the packets.
     public static readonly TimeSpan DirectTimeout = TimeSpan.FromSeconds(3);
 
-    // Hashing reads every key, and etcd recommends a database of at most 8 GiB.
+    // The timeout of a hash request. Hashing reads every key of a database that may be as large as 8 GiB, etcd's recommended maximum.
     private static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, bool> _closedToUs = new(StringComparer.Ordinal);
@@ -46,8 +47,8 @@ internal sealed class HealthProbe(
     }
 
     /// <summary>
-    /// Checks the health of a member that is not in the topology, if necessary through the hosts of the topology's members. The member's
-    /// URL, such as https://127.0.0.1:2379, may lead to a different member on those hosts.
+    /// Checks the health of a member that is not in the topology, if necessary through SSH tunnels to the topology's hosts. Only a response
+    /// with the member's own ID counts, because a URL such as https://127.0.0.1:2379 leads to a different member on each host.
     /// </summary>
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdTopology topology, EtcdClusterMember listed, EtcdAccess access, CancellationToken cancellationToken)
@@ -55,8 +56,8 @@ internal sealed class HealthProbe(
         EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no https client URL");
         foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
         {
-            // Try all hosts in parallel, because a hanging host uses its whole timeout. The first match wins; the other requests finish on
-            // their own.
+            // Query the URL through all hosts in parallel, so that one unresponsive host does not delay the others. Return the first
+            // response that has the expected member ID, without waiting for the rest.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
             List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)
@@ -76,6 +77,7 @@ internal sealed class HealthProbe(
         return last;
     }
 
+    /// <summary>Returns etcd's member list, as the given member reports it.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
@@ -86,6 +88,7 @@ internal sealed class HealthProbe(
             endpoint => client.ListMembersAsync(endpoint, access.Credentials, access.Timeout, cancellationToken),
             cancellationToken);
 
+    /// <summary>Asks the current leader to transfer the leadership to the member with the given ID.</summary>
     /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task MoveLeaderAsync(
@@ -100,13 +103,14 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
+    /// <summary>Asks a member to add, promote, move or remove a member in etcd's member list.</summary>
     /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task ChangeMembersAsync(
-        EtcdTopology topology, EtcdMember speaker, MemberChange change, EtcdAccess access, CancellationToken cancellationToken)
+        EtcdTopology topology, EtcdMember member, MemberChange change, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
             topology,
-            speaker,
+            member,
             async endpoint =>
             {
                 await client.ChangeMembersAsync(endpoint, access.Credentials, change, access.Timeout, cancellationToken);
@@ -149,10 +153,10 @@ internal sealed class HealthProbe(
 
     /// <summary>
     /// Returns the expiry time of the certificate on a member's peer port; null if the member presents no certificate before
-    /// <paramref name="patience"/> is canceled.
+    /// <paramref name="cancellationToken"/> is canceled.
     /// </summary>
     public async Task<DateTimeOffset?> PeerCertificateNotAfterAsync(
-        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken patience)
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
     {
         try
         {
@@ -160,8 +164,8 @@ internal sealed class HealthProbe(
                 topology,
                 member,
                 endpoint => ServedCertificate.ReadAsync(
-                    new EtcdEndpoint(new Uri(member.PeerUrl(topology)), endpoint.Dial), access.Credentials.Certificate, patience),
-                patience);
+                    new EtcdEndpoint(new Uri(member.PeerUrl(topology)), endpoint.Dial), access.Credentials.Certificate, cancellationToken),
+                cancellationToken);
             using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
             return certificate.NotAfter.ToUniversalTime();
         }
@@ -173,12 +177,13 @@ internal sealed class HealthProbe(
 
     /// <summary>Returns a member's command-line arguments; empty if the member does not report them in time.</summary>
     public async Task<IReadOnlyList<string>> ArgumentsAsync(
-        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken patience)
+        EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
     {
         try
         {
             return await CallAsync(
-                topology, member, endpoint => EtcdConnection.ArgumentsAsync(endpoint, access.Credentials, patience), patience);
+                topology, member, endpoint => EtcdConnection.ArgumentsAsync(endpoint, access.Credentials, cancellationToken),
+                cancellationToken);
         }
         catch (Exception e) when (e is EtcdConnectionException or EtcdSshException or OperationCanceledException)
         {
@@ -186,6 +191,7 @@ internal sealed class HealthProbe(
         }
     }
 
+    /// <summary>Downloads a snapshot from a member into a stream.</summary>
     /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task SaveSnapshotAsync(

@@ -5,7 +5,10 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>A request to the quorum guard to disrupt one member, and the guard's permission.</summary>
+/// <summary>
+/// A request to restart or otherwise interrupt one member, and the quorum guard's permission for it. The caller creates the record, and the
+/// guard returns a copy that says when and why it allowed the change.
+/// </summary>
 /// <param name="Before">The state of the member's host before the disruption.</param>
 internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, StepChange Change)
 {
@@ -13,7 +16,8 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     public ClusterView? View { get; init; }
 
     /// <summary>
-    /// The timestamp at which the disruption was allowed. Older lines of etcd's log do not explain a failure of this start.
+    /// The timestamp at which the quorum guard allowed the restart or stop. If etcd then fails to start, the error quotes only log lines
+    /// that were written after this time.
     /// </summary>
     public long AllowedAt { get; init; }
 

@@ -16,13 +16,14 @@ internal static class HostCredentials
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Returns the credentials from the first host that has them; null if no host does. All hosts are tried, because some may be
-    /// unreachable.
+    /// Returns an etcd client certificate and key from the first host that has them; null if no host has them. Unreachable hosts are
+    /// skipped.
     /// </summary>
     public static async Task<EtcdClientCredentials?> FindAsync(
         ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken)
     {
-        // Cancelling a command closes its connection, so the hosts that are connected already are tried one at a time.
+        // Query hosts that already have an SSH connection one at a time. In parallel, the slower queries would be canceled when the first
+        // one succeeds, and canceling a query closes its SSH connection.
         foreach (EtcdMember member in topology.Members.Where(hosts.IsConnected))
         {
             if (await TryReadAsync(member, cancellationToken) is { } credentials)
@@ -32,11 +33,11 @@ internal static class HostCredentials
         }
 
         using var found = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        List<Task<EtcdClientCredentials?>> requested = [.. topology.Members.Select(m => TryReadAsync(m, found.Token))];
-        while (requested.Count > 0)
+        List<Task<EtcdClientCredentials?>> reads = [.. topology.Members.Select(m => TryReadAsync(m, found.Token))];
+        while (reads.Count > 0)
         {
-            Task<EtcdClientCredentials?> answered = await Task.WhenAny(requested);
-            requested.Remove(answered);
+            Task<EtcdClientCredentials?> answered = await Task.WhenAny(reads);
+            reads.Remove(answered);
             if (await answered is { } credentials)
             {
                 await found.CancelAsync();

@@ -91,14 +91,15 @@ internal static class MemberRestart
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)
     {
-        // The manifest is kept where Start-EtcdMember finds it, in case the script is interrupted.
+        // Stop etcd by moving its manifest to the path where Start-EtcdMember looks for it. If this script is interrupted, Start-EtcdMember
+        // can then start the member again.
         string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
             permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
         string check = V2StoreCheck.Run(tool, manifest, topology.DataDirectory, MemberSteps.WalDirectory(topology, permit.Member));
         RemoteOutput answer = await RunStopScriptAsync(
             session, topology, permit.Member, "check for etcd v2 data", stop + check, cancellationToken, V2StoreCheck.Time);
-        return answer.Answer.Value("untold");
+        return answer.Answer.Value("check-failed");
     }
 
     /// <summary>Runs a script built with <see cref="MoveAsideScript.Stop"/>, and turns its exit code into an error.</summary>

@@ -26,9 +26,9 @@ internal static class MemberStatuses
         ];
         return await Task.WhenAll(all.Select(async one =>
         {
-            bool mayTell = one.Member is not null && view.Hosts.TryGetValue(one.Member.Name, out HostEtcd? host) && host.Stopped is null
-                && !(one.Entry is { } entry && ClusterView.IsHealthy(entry));
-            string log = mayTell ? await reasons.LogAsync(cluster.Topology, one.Member!, cancellationToken) : "";
+            bool shouldReadLog = one.Member is not null && view.Hosts.TryGetValue(one.Member.Name, out HostEtcd? host)
+                && host.Stopped is null && !(one.Entry is { } entry && ClusterView.IsHealthy(entry));
+            string log = shouldReadLog ? await reasons.LogAsync(cluster.Topology, one.Member!, cancellationToken) : "";
             return Of(view, one.Member, one.Entry, log) with
             {
                 StagingPath = stagingPath,
@@ -37,7 +37,7 @@ internal static class MemberStatuses
         }));
     }
 
-    /// <summary>Returns the status of one member. Has no side effects.</summary>
+    /// <summary>Returns the status of one member.</summary>
     /// <param name="member">The topology member; null if the member is not in the topology.</param>
     /// <param name="entry">The cluster member; null if the member is not in the cluster.</param>
     /// <param name="log">The last message of the member's etcd log; empty if unknown.</param>
@@ -85,7 +85,8 @@ internal static class MemberStatuses
         };
     }
 
-    // Prefer the running cluster's IDs to the bootstrap IDs computed from the topology, because members can also join later.
+    // Determines who owns the data on a host. Compare with the IDs of the running cluster where they are known. The IDs computed from the
+    // topology are only a fallback, because they are wrong for members that joined later.
     private static EtcdDataOwner OwnerOf(HostEtcd host, string? memberId, string? clusterId)
         => host.DataIds is not { } ids ? host.Data.Owner
             : clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId ? EtcdDataOwner.AnotherCluster
@@ -93,7 +94,7 @@ internal static class MemberStatuses
             : clusterId is null ? host.Data.Owner
             : EtcdDataOwner.ThisCluster;
 
-    // The first matching condition determines the state.
+    // Returns the member's state. The conditions are tested in order, and the first one that holds decides.
     private static EtcdMemberState StateOf(
         EtcdMember? member, EtcdQuorumMember? entry, HostEtcd? host, EtcdDataOwner? data, string log)
         => member is null ? EtcdMemberState.NotInTopology

@@ -20,7 +20,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
     : IChangeHook
 {
     private readonly HostQuery<HostEtcd> _etcd = HostEtcd.Query(target.Topology, target.Member);
-    private DisruptionPermit? _passage;
+    private DisruptionPermit? _permit;
     private HostEtcd? _seen;
 
     /// <summary>Whether a manifest was installed for a member that was not running and already has data.</summary>
@@ -28,12 +28,13 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // If this first result shows that the host may have an etcd, the host is queried again just before the change.
+    // Save the state of etcd on the host. The state is queried again just before a change that stops or restarts etcd, unless the host had
+    // no etcd process, manifest or data.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        // Starting the kubelet also starts the etcd manifest that is already on the host.
+        // Starting the kubelet also starts etcd if the host already has an etcd manifest. So check that it is safe to start etcd.
         if (_seen is { Manifest: not null } and ({ Own.Count: 0 } or { IsKubeletRunning: false })
             && changes.Any(c => c.Step.Effect == StepEffect.RestartsKubelet))
         {
@@ -47,14 +48,14 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
                 && host is { MayRun: false, IsKubeletRunning: true, DataIds: not null };
             if (change.Step.Effect == StepEffect.RestartsEtcd ? host.MayRun : host.Own.Count > 0)
             {
-                _passage = quorumGuard is null
+                _permit = quorumGuard is null
                     ? throw new DisruptionDeferredException()
                     : await quorumGuard.BeginDisruptionAsync(new DisruptionPermit(target.Member, host, change), cancellationToken);
-                await quorumGuard.CheckV2StoreAsync(_passage, cancellationToken);
+                await quorumGuard.CheckV2StoreAsync(_permit, cancellationToken);
             }
         }
 
-        if (_passage is null && changes.Any(c => c.Step is MoveAsideStep or { Effect: StepEffect.RestartsEtcd }))
+        if (_permit is null && changes.Any(c => c.Step is MoveAsideStep or { Effect: StepEffect.RestartsEtcd }))
         {
             Require(NextStartRule.WithNewManifest);
         }
@@ -64,9 +65,9 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public async Task EndedAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        if (_passage is { } permit)
+        if (_permit is { } permit)
         {
-            _passage = null;
+            _permit = null;
             await quorumGuard!.WaitForRecoveryAsync(permit, cancellationToken);
         }
 
@@ -81,8 +82,8 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         }
     }
 
-    // The kubelet restarts a pod when the manifest's content changes, not its owner or mode. A CA file is disruptive only if it replaces a
-    // different CA.
+    // Checks whether a change can interrupt a running etcd. A manifest change counts only if the content changes, because the kubelet
+    // ignores the file's owner and mode. Writing a CA file counts only if it replaces a different CA.
     private static bool Disrupts(StepChange change) => change.Step.Effect switch
     {
         StepEffect.None => false,

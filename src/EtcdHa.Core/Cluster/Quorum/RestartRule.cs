@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Checks whether an existing member can restart with a new manifest and keep its identity and data. Has no side effects.
+/// Checks whether an existing member can restart with a new manifest and keep its identity and data.
 /// </summary>
 internal static class RestartRule
 {
@@ -30,8 +30,8 @@ internal static class RestartRule
             return null;
         }
 
-        // The data version is the version of all members, or the target of an enabled downgrade. While a member's version is unknown, etcd
-        // keeps the older cluster version.
+        // Refuse to start an etcd minor version that is older than the version of the stored data, but only if the data's version is
+        // certain. If a member has not reported its version, the data may still be in the older format.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)

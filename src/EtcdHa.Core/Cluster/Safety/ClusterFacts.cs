@@ -33,7 +33,10 @@ internal enum HostRole
 /// <param name="Path">The absolute path of the folder.</param>
 internal sealed record StagedFacts(string Path)
 {
-    /// <summary>The topology that was last applied from this folder. Without it there is no record of a generated token.</summary>
+    /// <summary>
+    /// The topology that was last applied from this staging folder; null if there is none. It is the only record of a generated
+    /// initial-cluster-token.
+    /// </summary>
     public EtcdTopology? Topology { get; init; }
 
     /// <summary>Whether the folder has the files of an unfinished CA rotation.</summary>
@@ -48,7 +51,10 @@ internal sealed record StagedFacts(string Path)
         = new Dictionary<(string, string), PlacedCertificate>();
 }
 
-/// <summary>Everything that the safety rules decide on: the workstation's state, the reachable hosts and etcd's member list.</summary>
+/// <summary>
+/// The input of the safety checks that run before a change: the workstation's state, the state of the reachable hosts, and etcd's member
+/// list.
+/// </summary>
 /// <param name="Hosts">The hosts that could be inspected.</param>
 internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
 {
@@ -62,8 +68,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     public bool HasCommittedData { get; init; }
 
     /// <summary>
-    /// The members, as <c>name at URL</c>, that are not in the topology but are running or have the cluster's data. They are searched for
-    /// only if the member list is unavailable.
+    /// The members that are missing from the topology, although they are running or have the cluster's data. Each is formatted as
+    /// <c>name at URL</c>. The list is filled only if etcd's member list is unavailable.
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 
@@ -87,7 +93,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     public IEnumerable<InspectedHost> Members => Hosts.Where(h => RoleOf(h) == HostRole.Member);
 
-    /// <summary>The hosts that would start without the data of a current member.</summary>
+    /// <summary>The hosts that have no etcd data, or whose data belongs to no current member of the cluster.</summary>
     public IEnumerable<InspectedHost> WithoutData => Hosts.Where(h => RoleOf(h) switch
     {
         HostRole.Member => MemberList?.All(entry => entry.Id != h.MemberId) == true,
@@ -103,7 +109,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     public HostRole RoleOf(InspectedHost host)
     {
-        // A restore changes the cluster ID and keeps the certificates. Another cluster never has this member's key pair.
+        // A host that has this member's staged peer certificate is not part of another cluster, even if its cluster ID differs: a restore
+        // changes the cluster ID but keeps the certificates.
         const string Peer = KubeadmCertificates.PeerName;
         string? peer = host.Certificates.GetValueOrDefault(Peer)?.Document?.Sha256;
         bool hasOwnCertificate = peer is not null && peer == Staged.Leaves.GetValueOrDefault((host.Member.Name, Peer))?.Document?.Sha256;
@@ -125,7 +132,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
     public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
 
-    // Another cluster cannot have peers at the addresses of this cluster's members.
+    // Checks whether the host's configuration lists a current member of this cluster as a peer. If so, the host cannot belong to another
+    // cluster.
     private bool KnowsMembers(InspectedHost host) => ClusterId is not null && host.Etcd.Settings?["name"] == host.Member.Name
         && TrustsStagedCa(host) == true
         && Hosts.Any(h => h.ClusterId == ClusterId && host.KnownMembers.Contains((h.Member.Name, h.Member.PeerUrl(Topology))));
@@ -134,7 +142,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         ? HasToken(host) || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
         : host.Etcd.Settings?["name"] == host.Member.Name);
 
-    // The token stays in the manifests when members are added or removed, so it also identifies a cluster whose ID cannot be computed.
+    // Checks whether the host's etcd has the topology's initial-cluster-token. The token does not change when members are added or removed,
+    // so it identifies the cluster even if the cluster ID can no longer be computed.
     private bool HasToken(InspectedHost host) => host.Etcd.Settings is EtcdCommandLine settings
         && settings[MemberArguments.InitialClusterToken] == Topology.InitialClusterToken
         && (EtcdIds.AreUnique(Topology) || (settings["name"] == host.Member.Name && TrustsStagedCa(host) != false));

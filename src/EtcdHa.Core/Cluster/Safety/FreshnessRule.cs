@@ -10,7 +10,10 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <summary>Prevents a stale topology or staging folder from overwriting newer state on the hosts.</summary>
 internal static class FreshnessRule
 {
-    /// <summary>Refuses every command if the cluster was restored, which gives it a new ID, and the topology has the old one.</summary>
+    /// <summary>
+    /// Refuses every command if the topology has an outdated cluster ID. The ID becomes outdated after a restore, which gives the cluster a
+    /// new ID.
+    /// </summary>
     public static EtcdHaException? OfClusterId(ClusterFacts facts, ChangeRequest request)
     {
         if (UnfinishedRule.IsRestoring(facts) || (request.Operation is Restore && facts.Hosts.Any(h => h.Restore is not null)))
@@ -35,7 +38,7 @@ internal static class FreshnessRule
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop) ? Stale(facts, string.Join("; ", newer)) : null;
     }
 
-    /// <summary>Refuses a command that would bring back an old CA, old certificates, old members or an old version of etcd.</summary>
+    /// <summary>Refuses a command that would reinstate an old CA, old certificates, old members or an old version of etcd.</summary>
     public static EtcdHaException? OfContent(ClusterFacts facts, ChangeRequest request)
     {
         string[] newer =
@@ -66,8 +69,9 @@ internal static class FreshnessRule
             : [];
     }
 
-    // Check all hosts, not only the targets. A repaired member would otherwise get an old key, because its own host has no newer
-    // certificate to compare with.
+    // Compares the staging folder's certificates with those on all hosts, not only on the hosts that the command changes. The host of a
+    // member under repair has no newer certificate. If only that host were checked, an outdated staging folder would go unnoticed, and the
+    // member would get an outdated key.
     private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
     {
         bool issuesNewOnes = operation is RenewCertificates or RotateCa;
@@ -90,8 +94,9 @@ internal static class FreshnessRule
                 || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // A setting that differs from the staged topology is an edit that the operator wants to apply. A setting that equals the staged
-    // topology was already applied, so a host with a different value has been changed since.
+    // Finds settings that someone else changed on the hosts. The staging folder has a copy of the topology that was last applied. If a
+    // setting is the same in the given topology and in that copy, but differs on a host, then someone else changed it. If a setting differs
+    // from the copy, the user edited it, so it is not reported.
     private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
@@ -109,7 +114,8 @@ internal static class FreshnessRule
             yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -ReplaceCa copies it there again)";
         }
 
-        EtcdBackupScheduleSettings[] timers = [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
+        EtcdBackupScheduleSettings[] timers =
+            [.. facts.Members.Select(h => h.AppliedSettings.Schedule).OfType<EtcdBackupScheduleSettings>()];
         if (operation is not (CopyFiles or RotateCa) && topology.BackupSchedule is { } schedule && schedule == applied.BackupSchedule
             && timers.Length > 0 && !timers.Contains(schedule))
         {
@@ -121,11 +127,13 @@ internal static class FreshnessRule
     {
         Auxiliary or Restore => [],
 
-        // These commands compare the peer URLs themselves, because they also finish their own interrupted runs.
+        // For membership changes, check only the member names here. These commands compare the peer URLs themselves, because a peer URL may
+        // differ when they resume an interrupted change.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
             .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
-        // These commands write nothing that names the members. Only their targets must be where the topology says.
+        // The commands below do not write a member list to the hosts. So only the members that they work on must have the same name and
+        // address as in the topology.
         Operate or Stop or UninstallCluster or ConfigureKubelet
             => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
         _ => MemberDifferences(facts),

@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>
-/// Writes a member's kubeadm configuration in the topology's API version. As in the kubeadm guide, there are two documents:
+/// Writes a member's kubeadm configuration in the topology's API version. As in the kubeadm HA etcd guide, there are two documents:
 /// InitConfiguration with the member's name and address, and ClusterConfiguration with <c>etcd.local</c>. Without InitConfiguration,
 /// kubeadm puts the name and address of the machine it runs on into every member's certificates (kubernetes/website#31287). Layout, order
 /// and quoting follow the guide: four spaces per level, and list items at the indentation of their parent.
@@ -16,8 +16,8 @@ internal static class KubeadmConfigWriter
     /// Returns the file's text (UTF-8, LF line endings). The output is deterministic and omits values that equal kubeadm's defaults.
     /// </summary>
     /// <param name="clusterConfigurationOnly">Whether to omit InitConfiguration, as the kubeadm guide did for v1beta1 and v1beta2.</param>
-    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>: InitConfiguration is required in this API version.
-    /// <c>KubeadmApiVersion…</c>: kubeadm does not support the API version, or the API version has no field for a topology
+    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>: InitConfiguration is required in this API
+    /// version. <c>KubeadmApiVersion…</c>: kubeadm does not support the API version, or the API version has no field for a topology
     /// setting.</exception>
     public static string Write(EtcdTopology topology, EtcdMember member, bool clusterConfigurationOnly = false)
     {
@@ -39,7 +39,7 @@ internal static class KubeadmConfigWriter
         return yaml.ToString();
     }
 
-    /// <summary>Rejects a file without InitConfiguration in the API versions for which the kubeadm guide always included it.</summary>
+    /// <summary>Rejects a request to omit InitConfiguration, unless the topology's kubeadm API version is v1beta1 or v1beta2.</summary>
     /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>.</exception>
     public static void CheckShape(EtcdTopology topology, bool clusterConfigurationOnly)
     {
@@ -70,7 +70,8 @@ internal static class KubeadmConfigWriter
         }
     }
 
-    // Topology validation has already rejected settings for which the API version has no field.
+    // Writes the ClusterConfiguration document. The settings are not checked here, because topology validation has already rejected any
+    // setting that the kubeadm API version does not support.
     private static void Cluster(YamlLines yaml, KubeadmEtcdConfig config)
     {
         Head(yaml, config.ApiVersion, "ClusterConfiguration");

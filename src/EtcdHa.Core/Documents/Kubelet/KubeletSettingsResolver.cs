@@ -1,14 +1,17 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// Chooses a host's kubelet settings from the requested options and the host's facts. Rejects combinations that cannot work.
+/// Chooses a host's kubelet settings from the requested options and the host's facts. Rejects options that cannot work with the host's
+/// kubelet version or container runtime.
 /// </summary>
 internal static class KubeletSettingsResolver
 {
-    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If null or unparsable, the topology's version is used.</param>
+    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If null or unparsable, the topology's Kubernetes version is
+    /// used.</param>
     /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c>, <c>KubeletFieldUnsupported</c>: this kubelet does not support the
-    /// generation. Also <c>KubeletSettingUnsupported</c>, <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>,
-    /// <c>ContainerdCriDisabled</c>, <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and <c>CgroupDriverMismatch</c>.</exception>
+    /// requested configuration format. Also <c>KubeletSettingUnsupported</c>, <c>ContainerRuntimeAmbiguous</c>,
+    /// <c>ContainerRuntimeEndpointInvalid</c>, <c>ContainerdCriDisabled</c>, <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and
+    /// <c>CgroupDriverMismatch</c>.</exception>
     public static KubeletSettings Decide(
         string host, KubeletOptions options, string? kubeletVersion, string topologyVersion, IReadOnlyList<ObservedRuntime> found)
     {
@@ -83,8 +86,8 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    // Docker includes its own containerd. Up to 1.23, kubeadm preferred Docker when both were present.
-    // If cri-dockerd is present, Docker does not count as a separate runtime.
+    // Returns the container runtimes that the kubelet could use. Docker runs its own containerd, so up to Kubernetes 1.23 Docker is
+    // preferred over containerd, as in kubeadm. If cri-dockerd is installed, it is listed instead of Docker.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;
@@ -106,10 +109,11 @@ internal static class KubeletSettingsResolver
         if (found.Count == 0)
         {
             warnings.Add(
-                "no container runtime was found. Using the kubeadm guide's settings. The kubelet cannot start etcd without a runtime.");
+                "no container runtime was found. Using the default settings from the kubeadm HA etcd guide. "
+                + "The kubelet cannot start etcd without a runtime.");
         }
 
-        return found is [var unfit, ..] ? unfit : null;
+        return found is [var unusable, ..] ? unusable : null;
     }
 
     private static EtcdKubeletGeneration GenerationOf(string host, KubeletOptions options, string version, KubeletRelease? release)
@@ -148,7 +152,8 @@ internal static class KubeletSettingsResolver
     }
 
     // The kubelet cannot start pods if its cgroup driver differs from the runtime's.
-    private static string ValidateCgroupDriver(string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
+    private static string ValidateCgroupDriver(
+        string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
     {
         if (runtime?.CgroupDriver is { } actual && actual != given)
         {

@@ -82,11 +82,13 @@ internal sealed class CertificateDocument
     public static CertificateDocument? TryRead(string pem, out string? problem)
     {
         IReadOnlyList<CertificateDocument?> all = ReadAll(pem);
-        problem = all.Count == 0 ? "no certificate in PEM format" + FoundBlockSuffix(pem) : all[0] is null ? "the certificate is damaged" : null;
+        problem = all.Count == 0 ? "no certificate in PEM format" + FoundBlockSuffix(pem)
+            : all[0] is null ? "the certificate is damaged" : null;
         return all.Count == 0 ? null : all[0];
     }
 
-    // Names the PEM block that was found instead, such as a request, a key, or OpenSSL's TRUSTED CERTIFICATE.
+    // Returns a suffix for the error that the text has no certificate. The suffix names the PEM block that the text has instead, such as a
+    // request, a key, or OpenSSL's TRUSTED CERTIFICATE.
     private static string FoundBlockSuffix(ReadOnlySpan<char> pem)
         => PemEncoding.TryFind(pem, out PemFields block) ? $" (found {pem[block.Label]})" : "";
 

@@ -79,7 +79,8 @@ internal static class CertificateFactory
     private static PemWithKey Issue(CertificateWriter content, PrivateKey key, PrivateKey signer)
         => new(content.Profile, Pem.Write(Pem.Certificate, content.Write(signer)), key.ExportPem());
 
-    // As in kubeadm, the serial is uniform in [1, 2^63 - 1). Rejection sampling keeps it uniform. A retry has probability 2^-62.
+    // Returns a random serial number that is uniformly distributed in [1, 2^63 - 1), as in kubeadm. A value outside that range is drawn
+    // again, which happens with probability 2^-62.
     private static long NewSerialNumber()
     {
         Span<byte> bytes = stackalloc byte[8];
@@ -101,7 +102,7 @@ internal static class CertificateFactory
         byte[] bits = info.ReadBitString(out _);
         return hash switch
         {
-#pragma warning disable CA5350 // An identifier, not a protection: RFC 5280 and kubeadm up to 1.34 use SHA-1 for it.
+#pragma warning disable CA5350 // The hash only identifies the key and protects nothing. RFC 5280 and kubeadm up to 1.34 use SHA-1.
             SubjectKeyIdentifierHash.Sha1 => SHA1.HashData(bits),
 #pragma warning restore CA5350
             SubjectKeyIdentifierHash.TruncatedSha256 => SHA256.HashData(bits)[..20],

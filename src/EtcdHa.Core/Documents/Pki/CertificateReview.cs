@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Reports the details and problems of a certificate from any location.</summary>
+/// <summary>Reports the details and problems of a certificate, regardless of where the certificate was read from.</summary>
 /// <param name="now">The current time, against which validity is checked.</param>
 /// <param name="soon">How long before its expiration a certificate is reported as expiring.</param>
 internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
@@ -11,7 +11,8 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
     /// </summary>
     public static readonly TimeSpan ExpiryWarningPeriod = TimeSpan.FromDays(30);
 
-    /// <param name="place">The result row with only the certificate's location set. This method fills in the rest.</param>
+    /// <param name="place">A status object with only the certificate's location set. This method returns a copy with the other fields
+    /// filled in.</param>
     /// <param name="pem">The file's content, or the chain that a server presented. Intermediates may follow the certificate.</param>
     /// <param name="caPem">The content of the CA file, or null if the certificate is the CA or no CA file was found.</param>
     /// <param name="profile">The profile with the required SANs, or null to skip the SAN check.</param>

@@ -30,7 +30,8 @@ internal static class KubeadmCertificates
     public const string ApiServerClientName = "apiserver-etcd-client";
 
     /// <summary>
-    /// Base names of the certificates that etcd accepts as client certificates. The first exists on every host that kubeadm set up.
+    /// Base names of the certificates that etcd accepts as client certificates. The healthcheck client certificate is first, and exists on
+    /// every host that kubeadm set up.
     /// </summary>
     public static IReadOnlyList<string> ClientNames { get; } = [HealthcheckClientName, ApiServerClientName, ServerName];
 
@@ -72,7 +73,7 @@ internal static class KubeadmCertificates
         => LeavesOf(topology, member).First(p => p.Name == name);
 
     /// <summary>
-    /// Returns the files in the certificates directory of a member's host, in the order that the kubeadm guide lists them.
+    /// Returns the files in the certificates directory of a member's host, in the order that the kubeadm HA etcd guide lists them.
     /// </summary>
     public static IReadOnlyList<string> FilesOf(bool includeCaKey)
         => [.. LeafNames.Append(CaName).Order(StringComparer.Ordinal)

@@ -36,8 +36,8 @@ internal sealed class EtcdCommandLine
     /// </summary>
     public static string? CertificatesDirectoryOf(string? caFile)
     {
-        const string AuthorityFile = "/etcd/ca.crt";
-        return caFile?.EndsWith(AuthorityFile, StringComparison.Ordinal) == true ? caFile[..^AuthorityFile.Length] : null;
+        const string CaFileSuffix = "/etcd/ca.crt";
+        return caFile?.EndsWith(CaFileSuffix, StringComparison.Ordinal) == true ? caFile[..^CaFileSuffix.Length] : null;
     }
 
     public static EtcdCommandLine Read(IEnumerable<string> arguments, IEnumerable<string> environment, IEnumerable<string> configLines)
@@ -81,7 +81,8 @@ internal sealed class EtcdCommandLine
         }
     }
 
-    // Any value that is not false in Go or YAML counts as true, including a variable that is expanded later.
+    // Checks whether the value of a Boolean flag means true. Only an empty value, or a value that Go or YAML reads as false, means false.
+    // An unexpanded variable such as $(FLAG) therefore counts as true.
     private static bool IsOn(string? value)
         => value?.ToUpperInvariant() is not (null or "" or "0" or "F" or "FALSE" or "N" or "NO" or "OFF");
 

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
 /// Builds a topology from the manifests of a running cluster. It picks the topology whose generated manifests are closest to the existing
-/// manifests. They match byte for byte if the cluster was built by following the kubeadm guide. <see cref="ManifestDifference"/> reports
-/// any remaining differences.
+/// manifests. They match byte for byte if the cluster was built by following the kubeadm HA etcd guide. <see cref="ManifestDifference"/>
+/// reports any remaining differences.
 /// </summary>
 internal static class ManifestImport
 {
@@ -20,8 +20,8 @@ internal static class ManifestImport
 
     /// <param name="members">All members of the cluster. Cluster-wide settings that matter only during bootstrap or a first start come from
     /// the first member that has them.</param>
-    /// <exception cref="EtcdTopologyException"><c>KubeadmConfigValueUnsupported</c> and other errors of <see cref="KubeadmConfigImport"/>: the
-    /// cluster has settings that a topology cannot express.</exception>
+    /// <exception cref="EtcdTopologyException"><c>KubeadmConfigValueUnsupported</c> and other errors of <see cref="KubeadmConfigImport"/>:
+    /// the cluster has settings that a topology cannot express.</exception>
     public static ValidatedTopology Read(IReadOnlyList<ObservedMember> members, ObservedSettings settings)
     {
         ObservedPod[] pods =
@@ -56,7 +56,8 @@ internal static class ManifestImport
             }
             catch (EtcdTopologyException e)
             {
-                // Keep trying, because another version may support the rejected setting.
+                // This combination of Kubernetes version and kubeadm API version does not support one of the cluster's settings. Try the
+                // next combination.
                 refusal ??= e;
             }
         }
@@ -68,7 +69,8 @@ internal static class ManifestImport
     private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
 
-    // Counts the lines that only one of the manifests has. The order of different flags is ignored.
+    // Measures how much two manifests differ, based on the number of lines that appear in only one of them. Returns 0 if the manifests are
+    // equal apart from the order of their flags.
     private static int Distance(string written, string found)
     {
         string[] ours = written.Split('\n');
@@ -77,8 +79,8 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Returns the candidate versions: every kubeadm version that installs this image (if none does, the newest patch of each minor
-    // version), plus the versions found on the hosts.
+    // Returns the Kubernetes versions to try: every version whose kubeadm installs this etcd image, plus the versions found on the hosts.
+    // If no kubeadm installs the image, the newest patch release of each Kubernetes minor version is tried.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -101,7 +103,8 @@ internal static class ManifestImport
     private static IEnumerable<string> Apis(KubernetesRelease release, ObservedSettings settings)
         => settings.KubeadmApiVersion is { } api && release.ApiVersions.Contains(api) ? [api] : release.ApiVersions.Reverse();
 
-    // Up to v1beta3, the configuration has no fields for the key algorithm and the validity periods.
+    // Builds the cluster-wide kubeadm configuration. The key algorithm and validity periods are set only for v1beta4, because older API
+    // versions have no such fields.
     private static KubeadmEtcdConfig Common(ObservedSettings settings, KubernetesVersion version, string api)
     {
         var config = new KubeadmEtcdConfig { ApiVersion = api, KubernetesVersion = version.ToString() };
@@ -121,7 +124,8 @@ internal static class ManifestImport
             : throw Unrepresentable(member, "image", pod.Image ?? "", "repository/etcd:tag");
     }
 
-    // Returns the members in etcd's member list, ordered as in the longest initial-cluster. That flag differs in an expanded cluster.
+    // Returns the name and peer URL of each member, in the order of the longest initial-cluster flag. The flag differs between members if
+    // members were added later.
     private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods)
     {
         string[] order = pods.Select(p => p.Flags.LastOrDefault(f => f.Name == InitialCluster)?.Value.Split(',') ?? [])
@@ -152,7 +156,7 @@ internal static class ManifestImport
             Version.Patch);
     }
 
-    /// <summary>Converts an observed member to a kubeadm configuration.</summary>
+    /// <summary>Converts a member that was found in a running cluster to a kubeadm configuration.</summary>
     /// <param name="SharedNames">The SANs that are in every member's certificates.</param>
     private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
     {
@@ -193,15 +197,16 @@ internal static class ManifestImport
 
         private string? DataDirectory()
         {
-            // The running etcd has the expanded value of a flag that contains a variable.
+            // If --data-dir in the manifest contains a variable, take the expanded value from the running etcd process.
             string? directory = SettingOf(Member, Pod, "data-dir");
             directory = directory?.Contains('$', StringComparison.Ordinal) == true ? Member.Settings?["data-dir"] ?? directory : directory;
             return directory is null || PodVolumes.IsOnHost(directory) ? directory
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // A flag that equals a kubeadm default is an extra argument only if it is repeated or appears among the extra arguments. Newer
-        // kubeadm versions put extra arguments after the sorted defaults. In any other flag order, the position has no meaning.
+        // Returns the manifest's flags that become extra arguments in the topology. A flag that equals a kubeadm default is normally left
+        // out. It is included if it appears more than once, or if it comes after the sorted default flags, because newer kubeadm versions
+        // put extra arguments there.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -212,11 +217,13 @@ internal static class ManifestImport
                 && ((extrasComeLast && i > leading.Length) || !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1));
         }
 
-        // etcd exits if a variable and a flag set the same option. So drop variables for which the generated manifest has a flag.
+        // Checks whether an environment variable sets an option that the generated manifest also sets with a flag. The import drops such
+        // variables, because etcd exits if an option is set both ways.
         private static bool IsFlag(EtcdEnvironmentVariable variable, EtcdNameValue[] defaults)
             => ArgumentRules.FlagOf(variable.Name) is { } flag && (ArgumentRules.IsOwned(flag) || defaults.Any(d => d.Name == flag));
 
-        // Prefers the client URL on the same host as the peer URL. A member can advertise URLs on other addresses too.
+        // Returns one of the member's advertised client URLs. If there are several, the URL with the same host as the peer URL is
+        // preferred.
         private string? AdvertisedUrl()
         {
             string? host = MemberUrl.Parse(Member.PeerUrls[0])?.Host;
@@ -224,8 +231,8 @@ internal static class ManifestImport
                 ?? (Member.ClientUrls.Count > 0 ? Member.ClientUrls[0] : null);
         }
 
-        // Returns the IP address in the peer URL. If that URL has a DNS name, returns the listen address, or else the first IP address
-        // in the peer certificate, which is the host's address in certificates from kubeadm.
+        // Returns the member's IP address from the first source that has one: the peer URL, --listen-peer-urls, or the SANs of the peer
+        // certificate. In a peer certificate from kubeadm, the first IP address is the host's address.
         private string Address()
         {
             string[] hosts =
@@ -241,7 +248,8 @@ internal static class ManifestImport
         private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
             && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
-        // Removes the SANs that kubeadm adds by default. SANs that all members share go last, as in a generated configuration.
+        // Removes kubeadm's default SANs from a certificate's SANs. In the result, SANs that all members share come last, as they do in a
+        // generated kubeadm configuration.
         private string[] Own(IReadOnlyList<string> names) =>
         [
             .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))

@@ -18,7 +18,7 @@ internal abstract record HostStep
     public abstract string Action { get; }
     public abstract string Target { get; }
 
-    /// <summary>The effect of this step on an etcd member that is running on the host.</summary>
+    /// <summary>The effect that changing this file, directory or unit has on an etcd member that is running on the host.</summary>
     public virtual StepEffect Effect { get; init; }
 }
 
@@ -27,7 +27,7 @@ internal abstract record HostStep
 /// </summary>
 internal enum StepEffect
 {
-    /// <summary>etcd is not affected, or not until its next TLS handshake.</summary>
+    /// <summary>The change does not restart etcd. At most, etcd loads a changed certificate at its next TLS handshake.</summary>
     None,
 
     /// <summary>The kubelet restarts. etcd keeps running as long as its pod is unchanged.</summary>
@@ -53,7 +53,7 @@ internal sealed record DirectoryStep(string Path, int Mode, bool Enforce) : Host
 
 /// <summary>Ensures that a file exists with this content, owner and mode.</summary>
 /// <param name="Owner"><see cref="HostStep.RootOwner"/> or <see cref="HostStep.SshUserOwner"/>.</param>
-/// <param name="StageIn">The directory in which the private staging directory is created. It must be on the same file system as
+/// <param name="StageIn">The parent of the temporary directory in which the file is written first. It must be on the same file system as
 /// <paramref name="Path"/>, because the file is moved into place by a rename. It must not be the manifest folder, because the kubelet runs
 /// every file in that folder.</param>
 internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, string Owner, int Mode, string StageIn) : HostStep
@@ -70,11 +70,13 @@ internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, strin
     /// <summary>The SHA-256 of equivalent content that does not need to be replaced, or null if there is none.</summary>
     public string? EquivalentSha256 { get; init; }
 
-    /// <summary>Checks whether a file with this SHA-256 already has acceptable content.</summary>
+    /// <summary>Checks whether a SHA-256 hash matches this file's desired content, or content that is equivalent to it.</summary>
     public bool Matches(string? sha256) => sha256 is not null && (sha256 == Sha256 || sha256 == EquivalentSha256);
 }
 
-/// <summary>A planned file whose content is generated later in the same run. This step is only compared, never applied.</summary>
+/// <summary>
+/// A planned file whose content the cmdlet has not generated yet. This step is only compared with the host, never applied.
+/// </summary>
 /// <param name="Owner"><see cref="HostStep.RootOwner"/> or <see cref="HostStep.SshUserOwner"/>.</param>
 internal sealed record PendingFileStep(string Path, string Owner, int Mode) : HostStep
 {
@@ -83,8 +85,8 @@ internal sealed record PendingFileStep(string Path, string Owner, int Mode) : Ho
 }
 
 /// <summary>
-/// Moves a member's data aside by renaming it with a timestamp. Whether this is needed depends on which cluster and member own the data, so
-/// a comparison always reports this step as unchanged.
+/// Moves a member's data aside by renaming its directory with a timestamp. <see cref="StepComparer"/> always reports this step as
+/// unchanged, because the need for the move depends on which cluster and member own the data.
 /// </summary>
 /// <param name="DataDirectory">The data directory. Its <c>member</c> subdirectory is moved.</param>
 /// <param name="LogDirectory">The write-ahead log directory. It is also moved if it is outside the data directory.</param>

@@ -11,19 +11,19 @@ internal sealed class BackupSchedule(ClusterContext context)
 {
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(1);
 
-    // A host that is down must not hold up the command for long.
+    // How long to wait for a host's backup status. It is short, so that a host that is down does not hold up the command.
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
 
-    // Longer than systemd's timeout for one backup.
+    // How long to wait for a host to take a backup. It exceeds the backup service's own systemd timeout.
     private static readonly TimeSpan BackupTime = TimeSpan.FromMinutes(31);
 
     /// <summary>Queries each host once for the status of its scheduled backups. Changes nothing.</summary>
-    /// <param name="patience">Stops the wait. Hosts that have not answered by then are reported as Unknown.</param>
+    /// <param name="queryLimit">Stops the wait. Hosts that have not answered by then are reported as Unknown.</param>
     public static async Task<EtcdBackupSchedule> ObserveAsync(
         EtcdTopology topology, ClusterHosts hosts, TimeProvider clock, CancellationToken cancellationToken,
-        CancellationToken patience = default)
+        CancellationToken queryLimit = default)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, queryLimit);
         DateTimeOffset now = clock.GetUtcNow();
         EtcdBackupScheduleHost[] rows = await Task.WhenAll(topology.Members.Select(async member =>
         {
@@ -44,8 +44,10 @@ internal sealed class BackupSchedule(ClusterContext context)
         return new EtcdBackupSchedule { Topology = topology, Time = now, Hosts = rows };
     }
 
-    /// <summary>Records the schedule in the topology and installs it. Hosts that changed run their backup at once, so that a failure is
-    /// seen now.</summary>
+    /// <summary>
+    /// Records the backup schedule in the topology and installs it on the hosts. Each changed host runs its backup service immediately, so
+    /// that the user sees any failure now.
+    /// </summary>
     /// <returns>The topology with the schedule.</returns>
     public async Task<EtcdTopology> RegisterAsync(
         IReadOnlyList<EtcdMember> members, EtcdBackupScheduleSettings schedule, CancellationToken cancellationToken)
@@ -98,15 +100,16 @@ internal sealed class BackupSchedule(ClusterContext context)
         ScheduledBackups?[] found = await Task.WhenAll(
             members.Select(m => context.Hosts.TryQueryAsync(m, ScheduledBackups.Query(current, m), QueryTime, cancellationToken)));
 
-        // If the hosts differ, take the schedule that deletes the fewest backups.
+        // If the hosts have different backup schedules, choose the schedule that keeps the most backups.
         EtcdBackupScheduleSettings? schedule = found.Where(host => host?.IsEnabled == true).Select(host => host!.Settings)
             .MaxBy(s => s?.KeepLast);
         return schedule is null ? current : Record(current, schedule);
     }
 
     /// <summary>
-    /// Updates the timers after a membership change, because each host's time slot depends on the member list. Takes a backup if no host
-    /// has one from the last interval. A failure on a host is only a warning, because the membership change has succeeded.
+    /// Updates the backup timers after a membership change, because each host's backup time depends on the member list. Also takes a backup
+    /// if the newest backup is older than the backup interval. A failure on a host is only a warning, because the membership change has
+    /// already succeeded.
     /// </summary>
     /// <returns>The topology, as returned by <see cref="AdoptAsync"/>.</returns>
     public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
@@ -119,9 +122,10 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
 
-        // Only the leader's host takes backups, so the recent ones may be on the host that left.
-        using var patience = new CancellationTokenSource(QueryTime);
-        EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, patience.Token);
+        // Take a backup now if no remaining host has a recent one. Only the leader's host takes backups, and that host may have just left
+        // the cluster.
+        using var queryLimit = new CancellationTokenSource(QueryTime);
+        EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, queryLimit.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
         {
             EtcdMember[] reachable = [.. status.Hosts.Where(h => h.State != EtcdBackupScheduleState.Unknown).Select(h => h.Member)];
@@ -162,7 +166,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         return [.. changed];
     }
 
-    // The leader's host runs first, so that the others find its backup and do not take their own.
+    // Starts the backup service on the hosts now. The leader's host goes first, so that the other hosts find its backup and do not take
+    // their own.
     private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdMember> followers = [];
@@ -184,7 +189,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // A wrong clock can date a backup in the future. Such a backup must not hide the real latest backup.
+    // Returns the backup status of one host. If a wrong clock has dated a backup in the future, that backup must not be reported in place
+    // of the real latest backup.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing

@@ -45,10 +45,10 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     /// </summary>
     /// <param name="folder">The absolute path of the destination folder.</param>
     /// <param name="count">The number of intact backups to download.</param>
-    /// <param name="brought">Receives each backup, newest first.</param>
+    /// <param name="onDownloaded">Receives each backup, newest first.</param>
     /// <exception cref="EtcdClusterException"><c>ScheduledBackupNotFound</c>: no host has a scheduled backup.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
-    public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> brought, CancellationToken cancellationToken)
+    public async Task DownloadAsync(string folder, int count, Action<EtcdBackup> onDownloaded, CancellationToken cancellationToken)
     {
         var found = new ConcurrentBag<(EtcdMember Member, ScheduledBackups Host)>();
         await context.ForEachHostAsync(sources, async (member, token) =>
@@ -57,8 +57,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
         }, cancellationToken);
 
-        // Sort by revision, not by time: a host's clock may have been wrong, or a recent backup may come from a lagging member. Remove
-        // duplicate paths, because hosts may share a backup folder.
+        // Sort the backups by revision, not by time: a host's clock may have been wrong, or a recent backup may come from a lagging member.
+        // List each path only once, because hosts may share a backup folder.
         string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
         [
@@ -72,7 +72,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // A manual restore resets the revision, so always download the most recent backup by time as well.
+        // Always download the backup with the latest time too, even if its revision is not the highest. A manual restore resets the
+        // revision, so the newest backup can have a low revision.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -82,7 +83,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         void Report(EtcdBackup backup)
         {
             good += backup.Snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? 1 : 0;
-            brought(backup);
+            onDownloaded(backup);
         }
 
         foreach ((EtcdMember member, ScheduledBackup backup) in newest)
@@ -92,7 +93,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Backup times have a resolution of one second. The host reads the revision for the file name before it takes the snapshot.
+            // Skip a backup that was already downloaded. Compare the revision as well as the time, because the time has a resolution of
+            // only one second. The downloaded copy may have a higher revision than the file name on the host says, because that name is
+            // chosen before the snapshot is taken.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -105,8 +108,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             if (current is not null && backup.ClusterId != current)
             {
                 context.Events.Warning(
-                    $"{backup.Path} on {member} contains the data of another cluster, {backup.ClusterId}. The topology and manifests "
-                    + $"saved with it describe the current cluster, {current}.");
+                    $"The backup {backup.Path} on {member} contains the data of another cluster, {backup.ClusterId}. However, the "
+                    + $"topology and manifests that are saved with this backup describe the current cluster, {current}.");
             }
 
             view ??= await ObserveAsync(cancellationToken);
@@ -127,7 +130,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
-    // Without a usable client certificate etcd cannot be queried, but the backups can still be downloaded.
+    // Queries the state of the cluster. An unusable client certificate causes only a warning, because the backups can be downloaded without
+    // querying etcd.
     private async Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
     {
         try
@@ -157,10 +161,10 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         try
         {
             StagingFiles.CreatePrivateFolder(part);
-            Task<HostFiles> looking = ObserveHostsAsync(cancellationToken);
+            Task<HostFiles> inspection = ObserveHostsAsync(cancellationToken);
             Task<EtcdBackup> saving = save(part);
-            await Task.WhenAll(saving, looking);
-            (EtcdBackup backup, HostFiles found) = (await saving, await looking);
+            await Task.WhenAll(saving, inspection);
+            (EtcdBackup backup, HostFiles found) = (await saving, await inspection);
             isSaved = true;
             backup = backup with { Images = [.. found.Images.Values.OrderBy(i => i.Member, StringComparer.Ordinal)] };
             return Complete(part, isFile ? new(path) : BackupFiles.NewIn(folder, backup), backup, found).Read()!;
@@ -184,7 +188,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Gives a downloaded backup its final name. After a failure the snapshot is kept, because the cluster may not survive to give another.
+    // Moves a downloaded backup from its temporary folder to its final name. If that fails, the snapshot is not deleted, because the
+    // cluster may be lost before another snapshot can be taken.
     private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
     {
         string snapshot = Path.Combine(part, SnapshotName);
@@ -203,7 +208,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Prefer the leader, which has the latest commits. Any healthy member is equally current: it just answered a linearizable read.
+    // Orders the members that a snapshot can be taken from: healthy members first, starting with the leader, which has the latest commits.
+    // The other healthy members are also up to date, because each has just answered a linearizable read.
     private EtcdQuorumMember[] OrderSources(ClusterView view)
     {
         EtcdQuorumMember[] able =
@@ -248,8 +254,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // An unhealthy member may have stale data, so use it only if this snapshot is damaged. If only two members are healthy and
-                // their data differs, there is no majority, so keep the leader's snapshot.
+                // Take the snapshot from the next member if this snapshot is damaged. Do the same if this snapshot differs from the other
+                // members' data, provided that the next member is healthy and at least three members are healthy. With only two healthy
+                // members, no majority shows whose data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))
@@ -278,7 +285,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         context.Events.Progress(member, "Checking the snapshot");
         EtcdSnapshot snapshot = await CheckAsync(view, member, SnapshotVerifier.Read(path, cancellationToken), cancellationToken);
         return snapshot.Sha256 == source.Sha256 ? Backup(member, backup.Time, backup.ClusterId, snapshot)
-            : throw new EtcdClusterException(EtcdError.SnapshotCorrupt, member, "its checksum does not match the file on the host");
+            : throw new EtcdClusterException(
+                EtcdError.SnapshotCorrupt, member, "the checksum of the downloaded copy does not match the file on the host");
     }
 
     private async Task<EtcdSnapshot> CheckAsync(
@@ -315,11 +323,11 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
     {
         string caPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");
         var found = new HostFiles();
-        RunEvents reported = context.Events with
+        RunEvents warningEvents = context.Events with
         {
             HostFailed = (member, error) => context.Events.Warning($"The manifest of {member} is not in the backup: {error.Message}"),
         };
-        await context.With(reported).ForEachHostAsync(context.Topology.Members, async (member, token) =>
+        await context.With(warningEvents).ForEachHostAsync(context.Topology.Members, async (member, token) =>
         {
             HostSession session = await context.Hosts.OpenAsync(member, token);
             HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.ManifestPath, caPath]);

@@ -5,7 +5,7 @@ using static EtcdHa.EtcdCaRotationPhase;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Replaces the CA of a running cluster without an outage, in three passes: trust both CAs, reissue the certificates, remove the old CA. A
+/// Replaces the CA of a running cluster without an outage, in three phases: trust both CAs, reissue the certificates, remove the old CA. A
 /// rollback runs the same phases with the two CAs swapped. <see cref="CaRotator"/> implements the actions.
 /// </summary>
 internal sealed class CaRotationProcedure(ClusterContext context, RotationRequest request) : Procedure<RotationState>(context)
@@ -20,7 +20,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     protected override ValueTask CloseAsync() => Rotator.DisposeAsync();
 
-    /// <summary>Returns the phases for the observed state. Has no side effects.</summary>
+    /// <summary>Returns the phases for the observed state.</summary>
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public IReadOnlyList<Phase> PhasesOf(RotationState state) => state switch
     {
@@ -29,7 +29,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         _ =>
         [
             .. Start(state),
-            .. RotationOrder.Of(state.Begun, request.Pass, request.IsRollback).SelectMany(pass => pass switch
+            .. RotationOrder.Of(state.Begun, request.Phase, request.IsRollback).SelectMany(phase => phase switch
             {
                 TrustBoth => TrustBothCas(state),
                 Reissue => ReissueCertificates(state),
@@ -59,7 +59,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         }.When(state is { Begun: null, HasStagedCa: false }),
         SafetySnapshot.Phase("snapshot", Context, token => SafetySnapshot.SaveOrRefuseAsync(Context, null, token))
             .When(state is { Begun: null, IsLockedOut: false } && !request.SkipSnapshot),
-        new("record-rotation", "Record the rotation on the hosts, so that other commands detect it")
+        new("record-rotation", "Record the CA rotation on the hosts, so that other commands detect it")
         {
             Preconditions =
             [
@@ -79,7 +79,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     private Phase[] TrustBothCas(RotationState state) =>
     [
-        new("trust-both-cas", "Restart one member at a time with both CAs, and verify that it accepts clients of both")
+        new("trust-both-cas", "Restart one member at a time with the old and the new CA, and verify that it accepts clients of both")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", "restart etcd, unless it trusts both CAs already"),
             Apply = token => Rotator.TrustAsync(TrustBoth, areCutOff: false, token),
@@ -91,17 +91,19 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected")
         {
-            // The first pass of a rollback restores access for clients, so this check must not block it.
+            // A rollback does not check for unknown clients in advance, because it first makes the members trust both CAs again, which
+            // restores those clients' access.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // A host that was added to the topology after the first pass still has only one CA.
+        // Copy the old and the new CA again. A control plane host that was added to the topology after the TrustBoth phase still has only
+        // one of them.
         CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state)
-            .When(request.Pass == Reissue && state.IsBeforeSigning),
+            .When(request.Phase == Reissue && state.IsBeforeSigning),
 
-        // An API server must trust a CA before that CA signs member certificates. During a rollback, all API servers still trust the old
-        // CA, unless it was already removed.
+        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. A rollback needs this restart
+        // only if the old CA was already removed; otherwise, the API servers still trust the old CA.
         RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldCaRemoved)),
         new Phase("keep-old-key", "Keep the old CA's key on its host for a rollback")
         {
@@ -110,10 +112,10 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         }.When(state is { IsBeforeSigning: true, HasOldKey: false } && !request.IsRollback),
         new("switch-signer", $"Make {Target} the signing CA")
         {
-            Pending = OnMembers($"write {Rotator.MemberCaPath}, and ca.key on the host that holds it"),
+            Pending = OnMembers($"write {Rotator.MemberCaPath}, and also ca.key if the host keeps the CA key"),
             Apply = token => Rotator.PlaceCaAsync(Reissue, token),
         },
-        new("reissue-certificates", "Reissue the members' certificates without a restart, and verify that they are served")
+        new("reissue-certificates", "Reissue the members' certificates without a restart, and verify that etcd presents them")
         {
             Pending = OnMembers($"replace the certificates in {Topology.CertificatesDirectory} that {Outgoing} signed"),
             Apply = Rotator.ReissueAsync,
@@ -129,15 +131,16 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
             Verify = token => Rotator.RequireReadyToRemoveCaAsync(state, token),
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state)
-            .When(request.Pass == RemoveOldCa || state.Begun == RemoveOldCa),
-        new("remove-outgoing-ca", $"Restart one member at a time with only {Target}, and verify that it rejects {Outgoing}")
+            .When(request.Phase == RemoveOldCa || state.Begun == RemoveOldCa),
+        new("remove-outgoing-ca", $"Restart one member at a time to trust only {Target}, and verify that it rejects {Outgoing}")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it rejects {Outgoing} already"),
             Apply = token => Rotator.TrustAsync(RemoveOldCa, areCutOff: false, token),
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy only {Target} to the control plane", state),
 
-        // An interrupted replacement of an expired CA resumes here. Its API servers may still trust only the expired CA.
+        // An interrupted replacement of an expired CA resumes at this point. The API servers may then still trust only the expired CA, so
+        // restart them.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
         CompareData(),
         DeleteOldKey(),
@@ -174,11 +177,11 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     private Phase RestartApiServers(string id, RotationState state)
     {
         var servers = new RotationApiServers([.. state.ControlPlane.Select(host => host.ApiServer)], Context);
-        return new(id, $"Restart one API server at a time, because it reads the CA only at start{servers.OutageNotice}")
+        return new(id, $"Restart one API server at a time, because an API server reads the CA only at startup{servers.OutageNotice}")
         {
             Preconditions = [token => servers.WarnAsync(isEtcdHealthy: !state.IsLockedOut, token)],
             Pending =
-                Change.OnHosts(state.ControlPlane.Select(host => host.Name), "restart the API server if it has not read the new file"),
+                Change.OnHosts(state.ControlPlane.Select(host => host.Name), "restart the API server if it has not read the new CA file"),
             Apply = token => servers.RestartAsync(Rotator.ApiServerCaPath, token),
         };
     }
@@ -187,7 +190,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     private Phase DeleteOldKey() => new("delete-outgoing-key", $"Delete the key of {Outgoing}")
     {
-        Pending = [.. StagedCaFiles, .. OnMembers("delete the rotation's record and key copy")],
+        Pending = [.. StagedCaFiles, .. OnMembers("delete the record of the CA rotation and the saved copy of the CA key")],
         Apply = Rotator.FinishAsync,
         IsPointOfNoReturn = true,
     };

@@ -13,8 +13,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// The observation, checks and actions of <see cref="CaRotationProcedure"/>. Each action skips work that is already done. It detects this
-/// from the staging folder and from which CAs the members accept.
+/// Implements the individual steps of a CA rotation for <see cref="CaRotationProcedure"/>. Each step skips work that is already done. To
+/// detect such work, a step reads the staging folder and tests which CAs the members accept.
 /// </summary>
 internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
@@ -45,9 +45,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return new() { IsCleanupOnly = true };
         }
 
-        // A pass that is out of order is refused before any connection to the control plane.
+        // Validate -Phase before connecting to any control plane host. This call throws if the requested phase of the CA rotation is out of
+        // order.
         EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
-        RotationOrder.Of(begun, request.Pass, request.IsRollback);
+        RotationOrder.Of(begun, request.Phase, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
         bool isLockedOut = await IsLockedOutAsync(cancellationToken);
         IReadOnlyList<string> unknown = isLockedOut ? [] : await UnknownClientsAsync(controlPlane, cancellationToken);
@@ -102,7 +103,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>: the next pass would lock these clients out.</exception>
+    /// <summary>Throws if etcd has clients that EtcdHa does not know, because continuing the CA rotation would lock them out.</summary>
+    /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>.</exception>
     public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
         : throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
 
@@ -115,7 +117,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // During a rollback, every client still trusts the old CA, unless it was already removed.
+        // A rollback cannot lock out unknown clients, because they still trust the old CA. So skip this check in a rollback, unless the old
+        // CA was already removed.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
@@ -171,15 +174,15 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         cancellationToken);
 
     /// <summary>
-    /// Makes the members trust the CAs that a pass requires. etcd reads the CA file only at startup, so each member is restarted unless an
-    /// earlier run already restarted it.
+    /// Makes the members trust the CAs that the given phase of the CA rotation requires. etcd reads the CA file only at startup, so each
+    /// member is restarted. A member that an interrupted command already restarted is skipped.
     /// </summary>
     /// <param name="areCutOff">Whether the members reject all clients. If so, they all restart together.</param>
-    public async Task TrustAsync(EtcdCaRotationPhase pass, bool areCutOff, CancellationToken cancellationToken)
+    public async Task TrustAsync(EtcdCaRotationPhase phase, bool areCutOff, CancellationToken cancellationToken)
     {
         await ForEachAsync(RequireKnownCasAsync, cancellationToken);
-        Enter(pass);
-        using RotationVerifier verification = Verifier(pass);
+        Enter(phase);
+        using RotationVerifier verification = Verifier(phase);
         var done = new ConcurrentBag<EtcdCaRotationResult>();
         await ForEachAsync(
             async (member, session, token) =>
@@ -190,7 +193,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                     || !await session.QueryAsync(ProcessStart.IsBeforeChangeOf(ProcessStart.Etcd, _files.MemberCaPath), token);
                 if (wrong is null && hasRead && changes.All(c => c.Change == EtcdChange.Unchanged))
                 {
-                    done.Add(Row(pass, session, member, [.. changes.Select(c => c.ToResult())], seen));
+                    done.Add(Row(phase, session, member, [.. changes.Select(c => c.ToResult())], seen));
                 }
             },
             cancellationToken);
@@ -208,12 +211,13 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             EtcdMemberRestart restart = await MemberRestart.RunAsync(quorumGuard, session, context.Topology, member, token);
             IReadOnlyList<EtcdCaProbe> seen = await verification.RequireAsync(member, VerificationTimeout, token);
             context.Events.Verbose($"{member}: trusts the expected CAs");
-            context.Events.Detail(Row(pass, session, member, [.. placed, .. restart.Steps], seen));
+            context.Events.Detail(Row(phase, session, member, [.. placed, .. restart.Steps], seen));
         }
     }
 
     /// <summary>
-    /// Copies the CAs and the API server client certificate to each control plane host, and queries every member from there.
+    /// Copies the CA certificates and the API server's client certificate to each control plane host. Then verifies that each of these
+    /// hosts can query every member.
     /// </summary>
     public async Task CopyToControlPlaneAsync(RotationState state, CancellationToken cancellationToken)
     {
@@ -227,14 +231,16 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public Task KeepOldKeyAsync(CancellationToken cancellationToken)
         => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
 
-    /// <summary>Writes the CA files of a pass to the members' hosts, without restarting etcd.</summary>
-    public Task PlaceCaAsync(EtcdCaRotationPhase pass, CancellationToken cancellationToken)
+    /// <summary>
+    /// Writes the CA files that the given phase of the CA rotation requires to the members' hosts, without restarting etcd.
+    /// </summary>
+    public Task PlaceCaAsync(EtcdCaRotationPhase phase, CancellationToken cancellationToken)
     {
-        Enter(pass);
+        Enter(phase);
         return ForEachAsync(_files.PlaceAsync, cancellationToken);
     }
 
-    /// <summary>Reissues the certificates that the outgoing CA signed, and verifies every member.</summary>
+    /// <summary>Reissues the certificates that were signed by the CA that is being replaced. Then verifies every member.</summary>
     public async Task ReissueAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
@@ -262,7 +268,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         Report(done);
     }
 
-    /// <summary>Replaces an expired CA and all its certificates. They can be verified only after the members have restarted.</summary>
+    /// <summary>
+    /// Replaces an expired CA and all its certificates on the hosts. The new certificates are not verified here, because the members must
+    /// restart first.
+    /// </summary>
     public async Task ReplaceAllAsync(CancellationToken cancellationToken)
     {
         await PlaceCaAsync(EtcdCaRotationPhase.RemoveOldCa, cancellationToken);
@@ -278,7 +287,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         await ForEachAsync((_, session, token) => _oldKey.DeleteAsync(session, token), cancellationToken);
         await OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken);
 
-        // Delete these files last: once they are gone, running the command again starts a new rotation.
+        // Delete the rotation's files in the staging folder last. Once they are gone, running the command again would start a new rotation
+        // instead of finishing this one.
         await DeleteStagedFiles();
     }
 
@@ -322,7 +332,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         // Check expiry against the hosts' clocks, because the workstation's clock may be wrong.
         var expired = new ConcurrentBag<bool>();
         await ForEachAsync(async (_, session, token) => expired.Add(await _files.HasExpiredAsync(session, token)), cancellationToken);
-        return expired.All(has => has);
+        return expired.All(isExpired => isExpired);
     }
 
     private async Task<IReadOnlyList<string>> UnknownClientsAsync(
@@ -339,14 +349,16 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // Ignore the member's connections to itself. Other members connect only to the peer port.
+                    // Skip connections from the member's own address. The other members need no such filter, because they connect to the
+                    // peer port, not the client port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // An API server on a member's host connects from the member's own address, so it must be detected by its process.
+                // Detect an API server on the member's host by its process. Its connections come from the member's own address, so the loop
+                // above skips them.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -385,9 +397,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         _rotation.RequireKey(context.Topology);
     }
 
-    private void Enter(EtcdCaRotationPhase pass)
+    private void Enter(EtcdCaRotationPhase phase)
     {
-        _rotation.Enter(pass, context.Topology);
+        _rotation.Enter(phase, context.Topology);
         context.Etcd.ReloadCredentials();
     }
 
@@ -402,7 +414,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    // Returns, by member name, the certificates that the target CA did not sign or that etcd does not serve yet.
+    // Returns, by member name, the certificates that the CA rotation must still replace. These are certificates that the target CA did not
+    // sign, and certificates that differ from the one that etcd serves.
     private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;
@@ -419,21 +432,21 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    private RotationVerifier Verifier(EtcdCaRotationPhase pass) => new(context, pass, _rotation);
+    private RotationVerifier Verifier(EtcdCaRotationPhase phase) => new(context, phase, _rotation);
 
     // Reports the results in the order of the topology's members.
     private void Report(IReadOnlyCollection<EtcdCaRotationResult> done)
         => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(context.Events.Detail);
 
     private EtcdCaRotationResult Row(
-        EtcdCaRotationPhase pass, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
+        EtcdCaRotationPhase phase, HostSession session, EtcdMember member, IReadOnlyList<EtcdStepResult> steps,
         IReadOnlyList<EtcdCaProbe> probes) => new()
         {
             Topology = context.Topology,
             Member = member,
             StagingPath = context.StagingPath,
             HostName = session.HostName,
-            Phase = pass,
+            Phase = phase,
             Status = ChangeSummary.Of(steps),
             Steps = steps,
             Probes = probes,

@@ -17,7 +17,7 @@ internal static class ClientConnections
     public static HostQuery<IReadOnlyList<IPAddress>> OutgoingQuery(int port)
         => Query("own", string.Create(CultureInfo.InvariantCulture, $"\\([0-9A-F]*\\):[0-9A-F]* [0-9A-F]*:{port:X4}"));
 
-    // State 01 is an established connection.
+    // In /proc/net/tcp, the state 01 marks an established connection.
     private static HostQuery<IReadOnlyList<IPAddress>> Query(string name, string ends) => new(
         $"sed -n 's/^ *[0-9]*: {ends} 01 .*/{name}|\\1/p' /proc/net/tcp /proc/net/tcp6 2>/dev/null || :",
         answer => [.. answer.Values(name).Select(ListeningSocket.ReadAddress).Distinct()]);
@@ -26,7 +26,7 @@ internal static class ClientConnections
     public static IEnumerable<IPAddress> WorkstationAddresses()
         => NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses).Select(a => a.Address);
 
-    /// <summary>Returns the connected clients that are neither known nor on a loopback address. Has no side effects.</summary>
+    /// <summary>Returns the connected clients that are neither known nor on a loopback address.</summary>
     /// <param name="seen">The connected client addresses, each with the name of the member.</param>
     /// <param name="known">The addresses of the members, the control plane, the workstation, and the clients that the operator
     /// listed.</param>

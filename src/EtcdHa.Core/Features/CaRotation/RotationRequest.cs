@@ -8,13 +8,15 @@ internal sealed record RotationRequest
     /// <summary>Whether -Undo was given: the old CA signs again, and the new CA is removed.</summary>
     public bool IsRollback { get; init; }
 
-    public EtcdCaRotationPhase Pass { get; init; } = EtcdCaRotationPhase.All;
+    public EtcdCaRotationPhase Phase { get; init; } = EtcdCaRotationPhase.All;
 
     public bool SkipSnapshot { get; init; }
 
     /// <summary>The algorithm of the new CA's key, or null to use the topology's algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
 
-    /// <summary>Clients, other than the members, that the operator prepares for the new CA.</summary>
+    /// <summary>
+    /// The addresses from -KnownClient: etcd clients, other than the members, that the operator updates for the new CA manually.
+    /// </summary>
     public IReadOnlyCollection<IPAddress> KnownClients { get; init; } = [];
 }

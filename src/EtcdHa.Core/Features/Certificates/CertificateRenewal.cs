@@ -30,7 +30,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // "Any", because an interrupted renewal may have left one member's keys in the staging folder.
+    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. True as soon as any
+    // member's keys are missing, because an interrupted renewal may have left the keys of other members in the folder.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
     /// <summary>
@@ -52,8 +53,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         IReadOnlyList<EtcdMember> members, IReadOnlyCollection<string> names, TimeSpan? within, CancellationToken cancellationToken,
         bool mustSign = true)
     {
-        StagedCa.Pair authority = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
-        if (mustSign && !authority.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
+        StagedCa.Pair ca = _folder.Ca.ReadPair(context.Clock.GetUtcNow());
+        if (mustSign && !ca.HasKey && members.FirstOrDefault(m => !_folder.HasExternalCa(m)) is { } unsigned)
         {
             throw new EtcdCertificateException(
                 EtcdError.CaKeyMissing, _folder.CaKeyPath, unsigned.Name, string.Join(", ", names));
@@ -63,7 +64,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         await context.OnHostsAsync(members, async (member, _, token) =>
         {
             context.Events.Progress(member, "Inspecting");
-            found[member.Name] = await ObserveAsync(member, authority, names, within, token);
+            found[member.Name] = await ObserveAsync(member, ca, names, within, token);
         }, cancellationToken);
         return [.. members.Select(m => found[m.Name])];
     }
@@ -143,7 +144,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         {
             context.Log.Warning($"{member}: the new certificates were installed but not verified, because etcd is not running.");
 
-            // The old certificates may be why etcd kept crashing.
+            // etcd may have been crashing because of the old certificates, so clear the kubelet's crash back-off to start it sooner.
             await new CrashBackOff(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
         }
 
@@ -159,7 +160,10 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         await PlaceAsync(await context.Hosts.OpenAsync(renewal.Member, cancellationToken), renewal, cancellationToken);
     }
 
-    /// <summary>Deletes the keys that were copied to hosts from the staging folder, if the folder held no member keys before.</summary>
+    /// <summary>
+    /// Deletes the new private keys from the staging folder after they were copied to the hosts. Does nothing if the folder already held
+    /// the members' keys before the renewal.
+    /// </summary>
     public void Dispose()
     {
         foreach (EtcdMember member in _hadNoKeys ? _placed.Distinct() : [])
@@ -169,7 +173,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     private async Task<MemberRenewal> ObserveAsync(
-        EtcdMember member, StagedCa.Pair authority, IReadOnlyCollection<string> names, TimeSpan? within,
+        EtcdMember member, StagedCa.Pair ca, IReadOnlyCollection<string> names, TimeSpan? within,
         CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(member, cancellationToken);
@@ -178,7 +182,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         Task<IReadOnlyList<PresentedCertificate>> shown = ReadPresentedAsync(member, cancellationToken);
         ObservedCertificates seen = await new HostCertificates(review, place).OfMemberAsync(session, cancellationToken);
         RequireExpectedPaths(session, member, seen);
-        RequireTrust(session, member, authority, seen);
+        RequireTrust(session, member, ca, seen);
         EtcdCertificateStatus[] files =
         [
             .. MemberCertificates.Join(place, seen, await shown, review)
@@ -230,7 +234,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
-    // The staged certificate may be older than the host's if another workstation has renewed it since.
+    // Checks whether the staging folder's certificate differs from the host's and is not older. It can be older if another workstation has
+    // renewed the host's certificate.
     private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
@@ -238,7 +243,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         return staged?.Sha256 != there.Sha256 && !(there.NotBefore > staged?.NotBefore);
     }
 
-    // If etcd reads its certificates from other paths, a renewal would have no effect.
+    // Throws if etcd reads its certificates from outside the topology's certificates directory. A renewal writes only to that directory, so
+    // it would have no effect.
     private void RequireExpectedPaths(HostSession session, EtcdMember member, ObservedCertificates seen)
     {
         string[] others =
@@ -246,7 +252,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         if (others.Length > 0)
         {
             throw new EtcdHostException(
-                EtcdError.CertificatesDirectoryMismatch, session.HostName, string.Join(", ", others), context.Topology.CertificatesDirectory)
+                EtcdError.CertificatesDirectoryMismatch, session.HostName, string.Join(", ", others),
+                context.Topology.CertificatesDirectory)
             { Subject = member };
         }
     }
@@ -275,7 +282,7 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         throw new EtcdCertificateException(EtcdError.PeerCertificateRejected, member, names) { Subject = member };
     }
 
-    // An unreachable member does not count as a rejection.
+    // Checks whether another member rejects the given peer certificate. Returns false if that member is unreachable.
     private async Task<bool> IsRefusedAsync(
         ISshTransport host, EtcdMember other, EtcdClientCredentials peer, CancellationToken cancellationToken)
     {
@@ -293,12 +300,13 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    // Every CA file that etcd uses must contain the signing CA, because peers and clients can have different CA files.
-    private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair authority, ObservedCertificates seen)
+    // Throws unless every CA file that etcd uses contains the CA that signs the new certificates. etcd can have separate CA files for peers
+    // and for clients.
+    private void RequireTrust(HostSession session, EtcdMember member, StagedCa.Pair ca, ObservedCertificates seen)
     {
-        string signer = CertificateDocument.TryRead(authority.CertificatePem, out _)!.Sha256;
+        string signer = CertificateDocument.TryRead(ca.CertificatePem, out _)!.Sha256;
         EtcdCertificateStatus[] files = [.. seen.Rows.Where(r => r.Name == KubeadmCertificates.CaName)];
-        if (CertificateDocument.ReadAll(seen.CaPem).Count(ca => ca?.Sha256 == signer) < files.Length)
+        if (CertificateDocument.ReadAll(seen.CaPem).Count(trusted => trusted?.Sha256 == signer) < files.Length)
         {
             string paths = string.Join(", ", files.Select(f => f.Path));
             throw new EtcdHostException(EtcdError.RenewalCaMismatch, session.HostName, paths, _folder.CaCertificatePath)
@@ -334,16 +342,19 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    // Uses the new healthcheck client certificate. If that certificate is not being renewed, it may have expired, so a temporary one is
-    // preferred.
+    // Returns the client credentials for verifying a member after a certificate renewal. Uses the healthcheck client certificate if it was
+    // just renewed. Otherwise, issues a temporary certificate if possible, because the healthcheck client certificate may have expired.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
-        return (renewal.Names.Contains(Name) ? null : ClientCertificateFiles.CreateTemporary(_folder, context.Topology, renewal.Member, Name))
+        return (renewal.Names.Contains(Name)
+            ? null
+            : ClientCertificateFiles.CreateTemporary(_folder, context.Topology, renewal.Member, Name))
             ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 
-    // Each key is written before its certificate. One script renames all files, and is not interrupted between the renames.
+    // Installs the new files on the host, each key before its certificate. One script renames all files into place and is not interrupted
+    // between the renames.
     private async Task PlaceAsync(HostSession session, MemberRenewal renewal, CancellationToken cancellationToken)
     {
         EtcdMember member = renewal.Member;
@@ -366,7 +377,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
-        // If the server certificate is not being renewed and has expired, the member cannot be queried.
+        // Expect a response from the member only if it responded before the renewal, or if it gets a new server certificate. A member that
+        // keeps an expired server certificate cannot be queried.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);

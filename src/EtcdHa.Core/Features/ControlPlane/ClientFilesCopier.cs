@@ -53,8 +53,9 @@ internal static class ClientFilesCopier
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
-    // The cluster guard inspects only the members' hosts, so this method applies its check for newer certificates to a control plane host.
-    // The host may have the client certificate of any member. Only a certificate that is not in the staging folder can be newer.
+    // Throws if the control plane host has a newer client certificate than the staging folder, which means that the folder is outdated.
+    // Other checks for an outdated folder inspect only the members' hosts. The host's certificate is accepted if the staging folder has the
+    // same certificate for any member.
     private static async Task RefuseOlderAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {

@@ -99,7 +99,7 @@ internal sealed partial class ClusterImporter(
             CaKeyHost = await FindCaKeyHostAsync(hosts, [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))], cancellationToken),
         };
 
-        // The CA certificate must exist, because it was used to query etcd.
+        // This lookup cannot fail, because the import has already used the CA certificate to query etcd.
         string ca = certificates[KubeadmCertificates.CaName];
         return new(
             TopologyRules.Validate(topology).Topology,
@@ -139,7 +139,8 @@ internal sealed partial class ClusterImporter(
         throw new EtcdCertificateException(EtcdError.HostCaKeyNotFound, found.CaKeys[0].Path);
     }
 
-    // After a membership change, kubeadmcfg.yaml has the current member order. A manifest keeps the order from the member's first start.
+    // Orders the members as in kubeadmcfg.yaml, which is updated at each membership change. A manifest still has the order from its
+    // member's first start.
     private static IEnumerable<EtcdMember> InConfiguredOrder(EtcdTopology topology, string config)
     {
         return topology.Members.All(m => PlaceOf(m) >= 0) ? topology.Members.OrderBy(PlaceOf) : topology.Members;
@@ -147,16 +148,18 @@ internal sealed partial class ClusterImporter(
         int PlaceOf(EtcdMember member) => config.IndexOf($"{member.Name}={member.PeerUrl(topology)}", StringComparison.Ordinal);
     }
 
-    // Many kubeadm releases sort the manifest's flags. Only kubeadmcfg.yaml then has the order in which the arguments were given.
+    // Orders the extra arguments as in kubeadmcfg.yaml. The manifest does not show their original order, because many kubeadm releases sort
+    // its flags.
     private static EtcdNameValue[] InConfiguredOrder(IReadOnlyList<EtcdNameValue> arguments, string config)
     {
         return arguments.All(a => PlaceOf(a).Success) ? [.. arguments.OrderBy(a => PlaceOf(a).Index)] : [.. arguments];
 
-        // A list item of v1beta4, or a map entry of an older API.
+        // Finds an extra etcd argument in kubeadmcfg.yaml. The argument is a list item in v1beta4, and a map entry in older kubeadm APIs.
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    // If several hosts have the CA key, prefer the host that the known topology names. The other copies are later reported as differences.
+    // Finds the member whose host has the CA key. If several hosts have the key, prefers the caKeyHost of the topology that the import
+    // started with. The copies on other hosts are later reported as differences from the topology.
     private async Task<string> FindCaKeyHostAsync(
         ClusterHosts hosts, IReadOnlyList<(EtcdMember Host, string Path)> places, CancellationToken cancellationToken)
     {
@@ -173,7 +176,8 @@ internal sealed partial class ClusterImporter(
         return EtcdTopology.NoCaKeyHost;
     }
 
-    // Kubelet settings that are the same on all hosts replace the known settings. The other kubelet options are not read from the hosts.
+    // If all hosts have the same additional KubeletConfiguration fields, put those in the topology. All other kubelet options are copied
+    // from the topology that the import started with, not read from the hosts.
     private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
     {
         Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]
@@ -214,7 +218,7 @@ internal sealed partial class ClusterImporter(
     }
 
     private async Task<T> QueryAsync<T>(
-        ClusterHosts hosts, EtcdMember seed, ObservedHost first, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> ask,
+        ClusterHosts hosts, EtcdMember seed, ObservedHost first, Func<HealthProbe, EtcdMember, EtcdAccess, Task<T>> query,
         CancellationToken cancellationToken)
     {
         MemberUrl url = first.ClientUrl;
@@ -227,14 +231,14 @@ internal sealed partial class ClusterImporter(
             DnsName = null,
             ClientPort = url.Port,
         };
-        return await ask(new HealthProbe(etcd, connector, targets), endpoint, new(credentials, AnswerTime));
+        return await query(new HealthProbe(etcd, connector, targets), endpoint, new(credentials, AnswerTime));
     }
 
     private static EtcdMember WithSshTarget(EtcdMember member)
         => member with { SshTarget = member.SshTarget ?? new EtcdSshTarget(member.Address, null, null) };
 
-    // Uses the SSH settings of the known topology. An unlisted host is reached at its peer URL's address, with the first host's SSH
-    // settings.
+    // Returns the SSH target for an entry of etcd's member list, taken from the topology that the import started with. If that topology
+    // lacks the member, uses the address in the member's peer URL and the first member's SSH settings.
     private EtcdMember HostOf(EtcdClusterMember entry)
     {
         string host = MemberUrl.Parse(entry.PeerUrls[0])?.Host ?? entry.PeerUrls[0];
@@ -266,7 +270,8 @@ internal sealed partial class ClusterImporter(
     private static ObservedSettings Settings(
         string? kubernetesVersion, IReadOnlyList<ObservedHost> hosts, IReadOnlyDictionary<string, string> certificates)
     {
-        // The kubeadm guide puts kubeadmcfg.yaml in a different place on the first host, so take it from any host that has it.
+        // Read kubeadmcfg.yaml from any host that has it, because the kubeadm HA etcd guide puts the file in a different place on the first
+        // host.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = Certificate(certificates, KubeadmCertificates.ServerName);
         TimeSpan? ofCa = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));
@@ -284,12 +289,14 @@ internal sealed partial class ClusterImporter(
         string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;
     }
 
-    // Since 1.28, kubeadm backdates certificates by five minutes. A validity that is not a whole number of hours was not configured: it
-    // comes from a leaf certificate that was shortened to its CA's expiry.
+    // Infers the configured validity period from a certificate. kubeadm 1.28 and later backdate certificates by five minutes, so those
+    // minutes are ignored. Returns null unless the period is a whole number of hours, because any other period means that the certificate
+    // was shortened to its CA's expiry.
     private static TimeSpan? ValidityOf(CertificateDocument? certificate)
     {
-        TimeSpan whole = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;
-        return new[] { whole, whole - TimeSpan.FromMinutes(5) }.Where(t => t > default(TimeSpan) && t.Ticks % TimeSpan.TicksPerHour == 0)
+        TimeSpan lifetime = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;
+        return new[] { lifetime, lifetime - TimeSpan.FromMinutes(5) }
+            .Where(t => t > default(TimeSpan) && t.Ticks % TimeSpan.TicksPerHour == 0)
             .Cast<TimeSpan?>().FirstOrDefault();
     }
 

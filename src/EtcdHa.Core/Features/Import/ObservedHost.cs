@@ -21,8 +21,8 @@ internal sealed record ObservedHost(
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
-    // Detects an etcd that cannot be imported. An etcd that the kubelet did not start has its own systemd unit. An API server reaches a
-    // stacked etcd through a loopback address, and an external etcd through that host's address.
+    // Detects two kinds of etcd that cannot be imported. The first runs as its own systemd unit instead of as a static pod. The second is
+    // the stacked etcd of a control plane, which is recognized because the API server connects to it through a loopback address.
     private const string Script = """
         for process in /proc/[0-9]*; do
             { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue
@@ -119,8 +119,8 @@ internal sealed record ObservedHost(
         IReadOnlyList<CertificateFile> files = CertificateFiles;
         var query = new HostQuery<string[]>(
             CertificateFunction + string.Concat(files.Select(f => $"certificate_text {PosixShell.Quote(f.Path)}\n")),
-            answer => answer.Values("certificate") is { } reported && reported.Length == files.Count && reported.All(t => Base64.IsValid(t))
-                ? reported : throw answer.Unreadable());
+            answer => answer.Values("certificate") is { } encoded && encoded.Length == files.Count && encoded.All(t => Base64.IsValid(t))
+                ? encoded : throw answer.Unreadable());
         return files.Zip(await session.QueryAsync(query, cancellationToken)).Where(f => f.Second.Length > 0).DistinctBy(f => f.First.Name)
             .ToDictionary(f => f.First.Name, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)));
     }

@@ -6,14 +6,14 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>
-/// Updates a stale staging folder from the hosts. Member keys that no longer match their certificates are deleted. A CA key is renamed
-/// instead of deleted, because the folder may hold its only copy.
+/// Updates an outdated staging folder with the files from the hosts. A member's private key is deleted if it no longer matches its
+/// certificate. An outdated CA key is only renamed, because the folder may hold the only copy.
 /// </summary>
 internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topology, ImportedCertificates found, Action<string> warn)
 {
     private readonly StagingFiles _files = folder.Files;
 
-    /// <summary>Writes the folder. An interrupted call can be repeated.</summary>
+    /// <summary>Updates the staging folder. If the call is interrupted, it is safe to call the method again.</summary>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>.</exception>
     public void Write(DateTimeOffset now)
     {
@@ -38,7 +38,8 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
             }
             else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.CaKeyPath)))
             {
-                // The host's certificates could not be read, and the staged copies may be outdated too. The next command issues new ones.
+                // Delete the member's certificates and keys from the staging folder. They may be outdated, and the current ones could not
+                // be read from the host. The next command issues new certificates.
                 DeleteLeaves(member, folder.KeyPath);
                 DeleteLeaves(member, folder.CertificatePath);
             }
@@ -60,7 +61,8 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
 
     private void WriteLeaves(EtcdMember member, IReadOnlyDictionary<string, string> leaves)
     {
-        // The folder holds either all keys of a member or none. With none, commands use the keys on the host.
+        // If any staged key does not match the host's certificate, delete all staged keys of this member. Commands then use the keys on the
+        // host.
         string[] names = [.. KubeadmCertificates.LeafNames.Where(leaves.ContainsKey)];
         if (!names.All(name => IsKeyOf(leaves[name], folder.KeyPath(member, name))))
         {
@@ -86,11 +88,11 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
 
     private void WriteCa()
     {
-        // A rotation that was started from this folder needs its files to continue.
+        // Keep the CA files if a CA rotation that was started from this staging folder is unfinished, because it needs them to continue.
         var rotation = new StagedRotation(folder);
-        if (rotation.CurrentPhase is { } pass && (found.CaPem == Ca
+        if (rotation.CurrentPhase is { } phase && (found.CaPem == Ca
             || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)
-                && (pass == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
+                && (phase == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
         {
             warn("A CA rotation from this staging folder is unfinished, so its CA files were kept. Run Update-EtcdCertificateAuthority.");
             return;

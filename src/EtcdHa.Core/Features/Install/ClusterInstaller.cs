@@ -20,7 +20,8 @@ internal sealed class ClusterInstaller
     private EtcdRun _run;
     private bool _isVerified;
 
-    /// <param name="approved">The confirmed plan. An earlier run may have completed some of its steps.</param>
+    /// <param name="approved">The plan that the user confirmed. An interrupted earlier attempt may have completed some of its
+    /// steps.</param>
     /// <param name="planned">The current plan, which has only the remaining steps.</param>
     public ClusterInstaller(ClusterContext context, PlanRequest request, EtcdPlan approved, PlanningResult planned, InstallOptions options)
     {
@@ -38,10 +39,11 @@ internal sealed class ClusterInstaller
             Command = context.Run.Identity.Command,
         };
 
-        // Use the flags of the current steps, but keep the step numbers of the approved plan.
+        // Take each step's details from the freshly computed plan, but keep the step numbers of the plan that the user confirmed.
         _recorder = new(_run, context.Events, context.Clock)
         {
-            Steps = [.. approved.Steps.Select(s => PlanDrift.FindMatchingStep(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
+            Steps = [.. approved.Steps.Select(
+                s => PlanDrift.FindMatchingStep(s, Plan.Steps) is { } same ? same with { Number = s.Number } : s)],
         };
         _recorder.Steps.Where(s => PlanDrift.FindMatchingStep(s, Plan.Steps) is null).ToList().ForEach(_recorder.AlreadyDone);
         Members = new(context, request, planned, _recorder, _failures);
@@ -61,7 +63,7 @@ internal sealed class ClusterInstaller
 
     public Phase Preflight => InstallPhase.Preflight(_context, Request, anyData: false, _planned.Facts);
 
-    /// <summary>The record of the run so far.</summary>
+    /// <summary>The steps of the installation and their outcomes so far.</summary>
     public EtcdRun Result
     {
         get
@@ -83,7 +85,7 @@ internal sealed class ClusterInstaller
     private TimeSpan HealthTimeout
         => _options.CatchUpTimeout > _context.Settings.HealthTimeout ? _options.CatchUpTimeout.Value : _context.Settings.HealthTimeout;
 
-    private EtcdMember[] Installed => [.. Request.Members.Where(member => !_failures.Has(member))];
+    private EtcdMember[] Installed => [.. Request.Members.Where(member => !_failures.Contains(member))];
 
     public async Task WriteStagingFolderAsync(CancellationToken cancellationToken)
     {
@@ -107,8 +109,8 @@ internal sealed class ClusterInstaller
     }
 
     /// <summary>
-    /// Checks the files on the hosts that have not failed, waits until their members are healthy, and records the ID of a new cluster.
-    /// Reports invalid files and unhealthy members as errors.
+    /// Verifies an installation, skipping hosts that have already failed. Checks the installed files, waits until the members are healthy,
+    /// and records the ID of a new cluster. Reports invalid files and unhealthy members as errors.
     /// </summary>
     /// <returns>The updated topology.</returns>
     /// <exception cref="HostsFailedException">All hosts have already failed.</exception>
@@ -168,7 +170,7 @@ internal sealed class ClusterInstaller
 
     private static bool IsDone(EtcdPlanStepResult result) => result.Outcome is EtcdPlanStepOutcome.Done or EtcdPlanStepOutcome.AlreadyDone;
 
-    // Even if a host needs no changes, an interrupted run may have left a journal there that must be closed.
+    // Closes the journal on the hosts. Even a host that needs no changes may have an open journal from an interrupted command.
     private Task FinishChangesAsync(CancellationToken cancellationToken)
     {
         if (!Plan.IsEmpty)
@@ -182,14 +184,16 @@ internal sealed class ClusterInstaller
             cancellationToken);
     }
 
-    // A member that was started on existing data can report healthy even if its data differs from its peers.
+    // Compares the members' data, because a member that was started on existing data can be healthy even if its data differs from its
+    // peers'.
     private async Task CompareDataAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         ClusterView view = await _context.With(topology).ObserveAsync([], cancellationToken);
         await DataComparison.CheckStartedAsync(_context.Etcd, view, topology.Members, _context.Events.Warning, cancellationToken);
     }
 
-    // Wait for the etcd process first. Health checks before then cannot succeed, and they slow down the start of etcd.
+    // Checks the installed files, and waits on the host until an etcd process exists. Health checks that start any earlier cannot succeed,
+    // and they slow down the start of etcd.
     private async Task<IReadOnlyList<CheckedFile>> ObserveFinalStateAsync(
         HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
@@ -200,7 +204,8 @@ internal sealed class ClusterInstaller
     private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberTarget target)
         => MemberFilesChecker.Query(target, target.Expected(), _context.Clock.GetUtcNow());
 
-    // Also returns why the cluster is unhealthy, or an empty string if it is healthy.
+    // Waits until the installed members are healthy. Returns the health results, and the reason if a member is still unhealthy (otherwise
+    // an empty string).
     private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(CancellationToken cancellationToken)
     {
         (EtcdTopology topology, bool mayChange) = (_run.Topology, !_options.IsDryRun);
@@ -214,7 +219,8 @@ internal sealed class ClusterInstaller
             _context.Events.Warning(warning);
         }
 
-        // A dry run restarts nothing, so the last crash explains the failure regardless of its age.
+        // When explaining why a member is unhealthy, ignore crashes from before this installation. Under -WhatIf nothing was restarted, so
+        // a crash of any age counts.
         TimeSpan? maxAge = mayChange ? _context.Clock.GetElapsedTime(_observedAt) : null;
         var reasons = new UnhealthyReasons(_context.Hosts);
         return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));

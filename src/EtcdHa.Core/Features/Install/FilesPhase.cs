@@ -38,8 +38,8 @@ internal sealed class FilesPhase : HostPhase
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfFiles();
 
-    // Keys that were removed from the staging folder must exist on the host and match their certificates. The CA key is exempt: etcd does
-    // not read it, and it may be stored elsewhere.
+    // Checks that each private key that was removed from the staging folder still exists on the host and matches its certificate. The CA
+    // key is not checked, because etcd does not read it and it may be stored elsewhere.
     private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
         IReadOnlyList<string> names = KubeadmCertificates.FilesOf(facts.Target.Expected().IncludesCaKey);
@@ -58,10 +58,14 @@ internal sealed class FilesPhase : HostPhase
         if (wrong.Length > 0)
         {
             (string host, string folder) = (facts.Target.HostName, facts.Target.Topology.CertificatesDirectory);
-            throw new EtcdHostException(EtcdError.HostPrivateKeysMissing, host, folder, string.Join(", ", wrong)) { Subject = facts.Member };
+            throw new EtcdHostException(EtcdError.HostPrivateKeysMissing, host, folder, string.Join(", ", wrong))
+            {
+                Subject = facts.Member,
+            };
         }
 
-        // If the host has no openssl to read the key, compare the key's certificate instead.
+        // Returns whether the host still has the private key that matches the staged certificate. If the host has no openssl to read the
+        // key, check instead that the host's certificate equals the staged one.
         bool IsKept(string name)
         {
             string certificate = name[..^".key".Length] + ".crt";

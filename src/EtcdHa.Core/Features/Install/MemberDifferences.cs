@@ -9,7 +9,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Computes the differences between one host and the topology from a single inspection. Has no side effects.</summary>
+/// <summary>Computes the differences between one host and the topology from a single inspection.</summary>
 internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expected, DateTimeOffset now)
 {
     private const string Absent = "absent";
@@ -74,7 +74,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
                 ? OfManifest(c, found)
                 : OfChange(c)),
         .. (facts.Answer.Of(ManifestFolder.Query)?.Others ?? []).Select(path => Row(
-            EtcdDifferenceKind.UnexpectedFile, path, null, "present (the kubelet runs every file in this folder)", EtcdCheckSeverity.Warning)),
+            EtcdDifferenceKind.UnexpectedFile, path, null, "present (the kubelet runs every file in this folder)",
+            EtcdCheckSeverity.Warning)),
         .. OfProcess(),
     ];
 
@@ -95,7 +96,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         return ofText.Concat(OfChange(change).Where(r => r.Kind != EtcdDifferenceKind.File));
     }
 
-    // Compares a path with its desired state. Returns one typed row for each difference that a plan would list as a reason.
+    // Compares a file or directory on the host with its desired state, and returns one row for each difference. These are the same
+    // differences that a plan gives as reasons for a step.
     private IEnumerable<EtcdDifference> OfChange(StepChange change)
     {
         PathState found = facts.State.Paths[change.Step.Target];
@@ -148,7 +150,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
 
     private static bool IsDrift(ManifestDifference difference) => difference.Name != "--" + InitialClusterState.Flag;
 
-    // If the manifest is correct but the process has different flags, the kubelet has not restarted etcd.
+    // Compares the flags of the running etcd with the manifest. A difference means that the kubelet has not restarted etcd since the
+    // manifest changed.
     private IEnumerable<EtcdDifference> OfProcess() => facts.Etcd.Own is [{ } process, ..]
         ? ManifestDifference.OfFlags(ManifestDifference.CommandOf(_manifest)!, process.Arguments).Where(IsDrift)
             .Select(d => Row(EtcdDifferenceKind.Process, d.Name, d.Expected, d.Actual))

@@ -4,15 +4,15 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
 /// Compares a saved plan with a fresh plan for the same topology and settings. The saved plan is not trusted, because its file may have
-/// been edited, so every value that can be recomputed must match. Has no side effects.
+/// been edited, so every value that can be recomputed must match.
 /// </summary>
 internal static class PlanDrift
 {
     private const int MaxListed = 5;
 
     /// <summary>
-    /// Rejects an outdated plan. A plan is outdated if a target is neither in the state that the plan recorded nor in the state that the
-    /// plan produces.
+    /// Rejects an outdated plan. A plan is outdated if a file, directory or systemd unit is neither in the state that the plan recorded nor
+    /// in the state that the plan produces.
     /// </summary>
     /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>, with the host, the target, and the recorded and current
     /// states.</exception>
@@ -41,7 +41,8 @@ internal static class PlanDrift
             EtcdPlanHost shown = plan.Hosts.First(h => h.Member.Name == host.Member.Name);
             if ((shown.HostName, shown.KubeletVersion) != (host.HostName, host.KubeletVersion))
             {
-                yield return $"{shown} with kubelet {shown.KubeletVersion} is now {host} with kubelet {host.KubeletVersion}";
+                yield return $"the plan lists {shown} with kubelet {shown.KubeletVersion}, "
+                    + $"but the host is now {host} with kubelet {host.KubeletVersion}";
             }
         }
 
@@ -53,14 +54,15 @@ internal static class PlanDrift
         }
     }
 
-    // A step that has already been completed is not drift, so an interrupted plan can be run again.
+    // Lists the differences between the steps of the saved plan and the current plan. A step that has already been completed is not a
+    // difference, so that an interrupted plan can be run again.
     private static IEnumerable<string> OfSteps(EtcdPlan plan, EtcdPlan now)
     {
         foreach (EtcdPlanStep step in now.Steps)
         {
             if (FindMatchingStep(step, plan.Steps) is not { } planned)
             {
-                yield return Text(step, $"needed no change, but is now {Describe(step.Before)}: {step.Reason}");
+                yield return Text(step, $"needed no change when the plan was created, but is now {Describe(step.Before)}: {step.Reason}");
             }
             else if (step.Before != planned.Before && step.RestartsUnit is null)
             {
@@ -69,7 +71,8 @@ internal static class PlanDrift
             else if (step.After != planned.After && !(IsGeneratedInRun(planned) && step.After with { Sha256 = null } == planned.After))
             {
                 yield return Text(
-                    step, $"was planned as {Describe(planned.After)}, but the topology and staging folder now require {Describe(step.After)}");
+                    step,
+                    $"was planned as {Describe(planned.After)}, but the topology and staging folder now require {Describe(step.After)}");
             }
             else if (step.RestartsEtcd && !planned.RestartsEtcd)
             {
@@ -89,16 +92,19 @@ internal static class PlanDrift
         }
     }
 
-    // Certificates and keys are random, so their hashes are unknown until the run generates them. All other files have a planned hash.
+    // Certificates and keys are random, so their hashes are unknown until the plan is executed. All other files have a planned hash.
     private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
-    // When an interrupted run resumes, a unit may restart for a different reason and fewer certificates are missing. Neither is drift.
+    // Returns whether a step has a different kind of change or a different reason than in the saved plan. Steps that restart a systemd unit
+    // or generate a certificate are ignored, because their reasons normally change when an interrupted plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
-        => step.RestartsUnit is null && !IsGeneratedInRun(planned) && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
+        => step.RestartsUnit is null && !IsGeneratedInRun(planned)
+            && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
-    // Ignore the numbers: member counts may change as long as quorum is kept, but the effect on a running etcd must stay the same.
+    // Returns whether an etcd restart now affects the quorum differently than in the saved plan. Digits in the two descriptions are
+    // ignored, because a different member count alone does not change the effect.
     private static bool HasDifferentEffect(EtcdPlanStep step, EtcdPlanStep planned)
     {
         static string Words(EtcdPlanStep step) => string.Concat(step.QuorumEffect.Where(c => !char.IsAsciiDigit(c)));

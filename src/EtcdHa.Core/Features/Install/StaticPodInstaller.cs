@@ -16,8 +16,9 @@ internal static class StaticPodInstaller
     /// <param name="expected">The expected state of the member's files; null to skip the check.</param>
     /// <exception cref="EtcdHostException">
     /// <c>MemberFilesInvalid</c>: files that etcd needs are missing or invalid; nothing was changed. <c>DataDirectoryStale</c>,
-    /// <c>DataDirectoryNotAdoptable</c>, <c>DataDirectoryInUse</c>: etcd would start on data that is not this member's; nothing was changed.
-    /// <c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>: only with <see cref="EtcdManifestGenerator.Kubeadm"/>.
+    /// <c>DataDirectoryNotAdoptable</c>, <c>DataDirectoryInUse</c>: etcd would start on data that is not this member's; nothing was
+    /// changed. <c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>: only with
+    /// <see cref="EtcdManifestGenerator.Kubeadm"/>.
     /// </exception>
     public static async Task<EtcdStaticPod> InstallAsync(
         HostSession session, MemberTarget target, ExpectedFiles? expected, EtcdManifestGenerator generator, StepTools tools,
@@ -73,7 +74,7 @@ internal static class StaticPodInstaller
             HostEtcd.ManifestQuery, DataDirectoryState.Query(target.Topology, target.Member),
         ];
 
-    /// <summary>Returns the changes needed to start the member. Has no side effects.</summary>
+    /// <summary>Returns the changes needed to start the member.</summary>
     /// <param name="manifest">The manifest to install; null to generate it with EtcdHa.</param>
     /// <exception cref="EtcdHostException"><c>MemberStopped</c>, and those of <see cref="StaleData.Decide"/>.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, HostAnswer answer, string? manifest = null)
@@ -85,9 +86,9 @@ internal static class StaticPodInstaller
 
         string desired = InitialClusterState.For(target.Topology, manifest ?? EtcdManifest.Write(target.Topology, target.Member));
         string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
-        string wanted = target.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
+        string effective = target.Settings.DisableBootstrap && InitialClusterState.IsNew(kept) ? desired : kept;
         return StaleData.Decide(
-            target, StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, wanted), answer.State), answer);
+            target, StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, effective), answer.State), answer);
     }
 
     /// <param name="answer">The query results, which must include the state of the kubelet unit.</param>

@@ -18,17 +18,18 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
             new Defragmentation(Context, QuorumGuard, new() { Pause = TimeSpan.Zero }).PhaseFor(freesSpace ? Topology.Members : []);
         return new($"Clear the alarms of {Topology}: {string.Join(", ", state)}",
         [
-            // etcd does not compact while CORRUPT is raised.
+            // Clear the other alarms before compacting for NOSPACE, because etcd does not compact while the CORRUPT alarm is raised.
             .. state.Select(alarm => alarm.Alarm).Distinct().Where(kind => kind != EtcdAlarmKind.NoSpace).OrderDescending()
                 .Select(kind => Disarm(kind, "Verify that all members have the same data")),
             new Phase("compact", "Discard old revisions. No current data is deleted")
             {
-                Pending = Change.OnCluster($"compact, and keep the newest {keepRevisions} revisions"),
+                Pending = Change.OnCluster($"compact the key history, and keep the newest {keepRevisions} revisions"),
                 Apply = token => Alarms.CompactAsync(keepRevisions!.Value, token),
                 IsPointOfNoReturn = true,
             }.When(freesSpace),
 
-            // The quorum guard allows no defragmentation until CORRUPT is cleared.
+            // While the CORRUPT alarm is raised, drop the preconditions of the defragmentation. They are checked before the alarm is
+            // cleared, so the quorum guard would refuse the whole command because of that alarm.
             state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
             Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
         ]);
@@ -36,7 +37,7 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
         Phase Disarm(EtcdAlarmKind kind, string check)
         {
             EtcdAlarm[] raised = [.. state.Where(alarm => alarm.Alarm == kind)];
-            return new($"disarm-{kind.ToString().ToLowerInvariant()}", $"{check}, disarm the alarm, and verify a write")
+            return new($"disarm-{kind.ToString().ToLowerInvariant()}", $"{check}, disarm the alarm, and verify that etcd accepts writes")
             {
                 Pending = raised.Length == 0 ? [] : Change.OnCluster($"disarm {kind}"),
                 Apply = token => Alarms.ClearAsync(raised, token),

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// <summary>Lists and clears the alarms of a running cluster. An alarm is cleared only after its cause is verified to be gone.</summary>
 internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGuard)
 {
-    // etcd raises NOSPACE again with the first write that would exceed the quota.
+    // Clear NOSPACE only if every database is below this share of its quota. Otherwise, the next writes would raise the alarm again.
     private const double MostOfQuota = 0.9;
 
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: no member is healthy. <c>AlarmListFailed</c>.</exception>
@@ -69,7 +69,8 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    // Tests a write, because the next write may raise the alarm again.
+    // Throws if an alarm that was just disarmed is raised again. This method sends a test write, because an alarm may return only at the
+    // next write.
     private async Task RequireNotRaisedAgainAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdAlarm> left = await ListAsync(context.Etcd, view, cancellationToken);
@@ -86,7 +87,8 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    // Lists the prefixes with the most keys, to show what fills the database when compaction does not help.
+    // Lists the etcd key prefixes that have the most keys. The list shows the operator what fills the database if compaction does not free
+    // enough space.
     private async Task<string> DescribeLargestPrefixesAsync(ClusterView view, CancellationToken cancellationToken)
     {
         try
@@ -106,7 +108,10 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     {
         if (view.Quorum.Members.FirstOrDefault(m => m.Member is null) is { } other)
         {
-            throw new EtcdClusterException(EtcdError.DatabaseSizeUnknown, other.Name, "the member is not in the topology") { Subject = other };
+            throw new EtcdClusterException(EtcdError.DatabaseSizeUnknown, other.Name, "the member is not in the topology")
+            {
+                Subject = other,
+            };
         }
 
         EtcdDefragmentation[] full =

@@ -31,7 +31,7 @@ internal static class ClusterMeasurement
             .DistinctBy(m => m.Id).ToDictionary(m => m.Id, m => m.Name);
         return [.. members.Zip(pages).SelectMany(m => m.Second is null ? [] : Rows(topology, m.First, m.Second, names))];
 
-        Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> report) => Task.WhenAll(members.Select(async (member, i) =>
+        Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> onFailure) => Task.WhenAll(members.Select(async (member, i) =>
         {
             try
             {
@@ -39,7 +39,7 @@ internal static class ClusterMeasurement
             }
             catch (EtcdHaException e)
             {
-                report(member, e);
+                onFailure(member, e);
                 return null;
             }
         }));
@@ -79,7 +79,8 @@ internal static class ClusterMeasurement
             Unit = m.Unit,
         });
 
-        // Returns the average count per 15 minutes. A count over a shorter time is not extrapolated.
+        // Returns a counter metric as an average per 15 minutes. If the counter covers less than 15 minutes, returns the count without
+        // scaling it up.
         double? InQuarter(string name) => page.Count(name) * (page.CountedPeriod > Quarter ? Quarter / page.CountedPeriod.Value : 1);
     }
 

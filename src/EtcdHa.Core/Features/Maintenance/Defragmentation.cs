@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// <summary>Defragments one member at a time, the leader last, and only while all other members are healthy.</summary>
 internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorumGuard, DefragmentationPolicy policy)
 {
-    // systemd kills a service that has not stopped after 90 seconds.
+    // How long to wait for the backup service to stop. It exceeds the 90 seconds after which systemd kills a service.
     private static readonly TimeSpan BackupEndTime = TimeSpan.FromMinutes(2);
 
     private double _bytesPerSecond = double.PositiveInfinity;
@@ -126,8 +126,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
-    // Repeats the backup that was stopped. The current leader's host takes the backup. The member's host runs the service too, so that its
-    // status no longer shows the stopped run.
+    // Repeats a scheduled backup that was aborted so that a member could be defragmented. The leader's host takes the new backup. The
+    // backup service is also started on the defragmented member's host, to clear the failed status that the aborted backup left there.
     private async Task RetryBackupAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;
@@ -138,7 +138,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         }
     }
 
-    // etcd copies the data in use to a new file next to the old one, and exits if the disk fills up.
+    // Throws if the host has too little free disk space to defragment. etcd copies the live data to a new database file next to the old
+    // file, and exits if the disk fills up.
     private async Task RequireFreeSpaceAsync(HostSession session, EtcdMember member, long needed, CancellationToken cancellationToken)
     {
         string path = context.Topology.DataDirectory;
@@ -149,8 +150,11 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         long free = await session.QueryAsync(query, cancellationToken);
         if (free < needed)
         {
-            (string has, string needs) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));
-            throw new EtcdClusterException(EtcdError.DefragmentationDiskSpaceInsufficient, member.Name, path, has, needs) { Subject = member };
+            (string freeText, string neededText) = (EtcdHealthText.Size(free), EtcdHealthText.Size(needed));
+            throw new EtcdClusterException(EtcdError.DefragmentationDiskSpaceInsufficient, member.Name, path, freeText, neededText)
+            {
+                Subject = member,
+            };
         }
     }
 

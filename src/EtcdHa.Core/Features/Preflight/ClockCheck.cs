@@ -12,7 +12,9 @@ internal static class ClockCheck
     private static readonly TimeSpan WarningThreshold = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ErrorThreshold = TimeSpan.FromSeconds(30);
 
-    /// <summary>Returns one or two results per host, in the order of the samples.</summary>
+    /// <summary>
+    /// Evaluates one clock reading per host. Returns one or two check results for each host, in the same order as the readings.
+    /// </summary>
     public static IReadOnlyList<IReadOnlyList<CheckResult>> Evaluate(IReadOnlyList<ClockSample?> samples)
     {
         TimeSpan[] offsets = [.. samples.OfType<ClockSample>().Select(s => s.Offset).Order()];
@@ -25,14 +27,14 @@ internal static class ClockCheck
     {
         TimeSpan skew = sample.Offset - median;
         TimeSpan certain = skew.Duration() - sample.Uncertainty;
-        string reported = hosts == 1
+        string finding = hosts == 1
             ? "not compared, because only one host was inspected"
             : $"{DescribeSkew(skew)} the median of {hosts} hosts, accurate to {Seconds(sample.Uncertainty)}";
         const string Remedy = "Synchronize all hosts with chrony or systemd-timesyncd: "
             + "run timedatectl set-ntp true, then check with timedatectl.";
-        yield return certain > ErrorThreshold ? Error(EtcdHostCheckKind.Clock, reported, Remedy) with { Value = skew }
-            : certain > WarningThreshold ? Warn(EtcdHostCheckKind.Clock, reported, Remedy) with { Value = skew }
-            : Pass(EtcdHostCheckKind.Clock, reported, skew);
+        yield return certain > ErrorThreshold ? Error(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew }
+            : certain > WarningThreshold ? Warn(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew }
+            : Pass(EtcdHostCheckKind.Clock, finding, skew);
         if (sample.Offset.Duration() - sample.Uncertainty > ErrorThreshold)
         {
             yield return Warn(

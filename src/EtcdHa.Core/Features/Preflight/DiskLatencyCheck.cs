@@ -11,18 +11,19 @@ namespace EtcdHa.Core.Features.Preflight;
 /// </summary>
 internal static class DiskLatencyCheck
 {
-    /// <summary>The timeout of the script. A script that takes longer is blocked on the disk.</summary>
+    /// <summary>The timeout of the script that measures disk latency. If the script takes longer, the disk is not responding.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// Returns the script, which runs for about 1.5 seconds. It preallocates the file, as etcd does for its write-ahead log, and uses dd's
-    /// own timing to exclude process startup. With BusyBox, it uses fsync instead of fdatasync.
+    /// Returns the script that measures disk latency, which runs for about 1.5 seconds. The script preallocates its test file, as etcd does
+    /// for its write-ahead log. It uses the times that dd reports, which exclude process startup. With BusyBox, it uses fsync instead of
+    /// fdatasync.
     /// </summary>
-    /// <param name="isVerdictEnough">Whether to time batches of ten writes first. If every batch takes under 10 ms, so does every
-    /// write.</param>
+    /// <param name="isVerdictEnough">Whether to try a quicker test first, which times batches of ten writes. If every batch takes under 10
+    /// ms, every single write does too.</param>
     public static string Script(EtcdTopology topology, bool isVerdictEnough) => PreflightFunctions.Nearest + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
@@ -33,8 +34,8 @@ internal static class DiskLatencyCheck
         fill "$sync" || { sync=fsync; fill "$sync"; }
         is_fast() {
             for first in 0 10 20 30 40 50 60 70 80 90; do
-                said=$(dd if=/dev/zero of="$probe/log" bs=2300 count=10 seek="$first" conv=notrunc oflag=dsync 2>&1) || return 1
-                case $said in *'copied, 0.00'* | *'copied, '*e-0*) ;; *) return 1 ;; esac
+                tool_output=$(dd if=/dev/zero of="$probe/log" bs=2300 count=10 seek="$first" conv=notrunc oflag=dsync 2>&1) || return 1
+                case $tool_output in *'copied, 0.00'* | *'copied, '*e-0*) ;; *) return 1 ;; esac
             done
         }
         if {{(isVerdictEnough ? "is_fast" : "false")}}; then echo 'latency-low|'; exit 0; fi
@@ -59,17 +60,18 @@ internal static class DiskLatencyCheck
         }
 
         double percentile = Within(0.99), ninety = Within(0.9);
-        string reported = FormattableString.Invariant(
+        string finding = FormattableString.Invariant(
             $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, 90 % within {ninety:0.0} ms");
-        CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, reported, Remedy(percentile))
-            : percentile > Slow.TotalMilliseconds ? Warn(Kind, reported, Remedy(percentile))
-            : Pass(Kind, reported);
+        CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, finding, Remedy(percentile))
+            : percentile > Slow.TotalMilliseconds ? Warn(Kind, finding, Remedy(percentile))
+            : Pass(Kind, finding);
         return result with { Value = TimeSpan.FromMilliseconds(percentile) };
 
         double Within(double share) => times[(int)Math.Ceiling(share * times.Length) - 1];
     }
 
-    // The heartbeat interval must exceed the disk sync time. etcd's tuning guide sets the election timeout to ten heartbeats.
+    // Returns the advice for a slow disk. The suggested etcd heartbeat interval is longer than the measured disk sync time. The suggested
+    // election timeout is ten heartbeats, as etcd's tuning guide recommends.
     private static string Remedy(double milliseconds)
     {
         int heartbeat = Math.Clamp((int)Math.Ceiling(milliseconds * 3 / 100) * 100, 200, 5000);

@@ -18,10 +18,13 @@ internal static class ImageCheck
     // The prefix of the output lines for the sandbox image.
     private const string Sandbox = "sandbox-";
 
-    /// <summary>Returns the script for an inspected host; empty if the host has no usable container tool.</summary>
-    public static string Script(PreflightSubject subject, HostAnswer look)
+    /// <summary>
+    /// Returns the shell script that checks whether a host has the etcd and sandbox images. The script is empty if the host has no usable
+    /// tool for listing images.
+    /// </summary>
+    public static string Script(PreflightSubject subject, HostAnswer inspection)
     {
-        if (ToolOf(subject, look) is not { Tool: { } tool } found)
+        if (ToolOf(subject, inspection) is not { Tool: { } tool } found)
         {
             return "";
         }
@@ -32,9 +35,9 @@ internal static class ImageCheck
             : script;
     }
 
-    public static CheckResult Evaluate(PreflightSubject subject, HostAnswer look, RemoteAnswer answer)
+    public static CheckResult Evaluate(PreflightSubject subject, HostAnswer inspection, RemoteAnswer answer)
     {
-        (ImageTool? tool, _, EtcdHostException? failure) = ToolOf(subject, look);
+        (ImageTool? tool, _, EtcdHostException? failure) = ToolOf(subject, inspection);
         string image = EtcdImage.For(subject.Topology);
         CheckResult result = failure is { Id: EtcdError.ImageToolNotFound }
                 ? CheckResult.Of(Kind, failure, subject.HostName) with { Severity = EtcdCheckSeverity.Warning }
@@ -46,8 +49,8 @@ internal static class ImageCheck
     /// <summary>
     /// Evaluates the sandbox image. Returns no result if the image name is unknown or the host has no usable container tool.
     /// </summary>
-    public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer look, RemoteAnswer answer)
-        => ToolOf(subject, look) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
+    public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer inspection, RemoteAnswer answer)
+        => ToolOf(subject, inspection) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
             ? [Evaluate(
                 EtcdHostCheckKind.SandboxImage, tool, image, answer, Sandbox,
                 $"configure the runtime to use a reachable registry ({runtime.SandboxSetting}) and restart the runtime") with
@@ -64,12 +67,13 @@ internal static class ImageCheck
         """.ReplaceLineEndings("\n");
 
     private static CheckResult Evaluate(
-        EtcdHostCheckKind kind, ImageTool tool, string image, RemoteAnswer answer, string prefix, string wayOut)
+        EtcdHostCheckKind kind, ImageTool tool, string image, RemoteAnswer answer, string prefix, string remedy)
     {
         string? found = answer.Value(prefix + "image")?.Trim();
         if (found is null or not "")
         {
-            return found is null ? Unknown(kind, "whether it has the image") : Pass(kind, $"{image} is present", ImageTool.DigestIn(found));
+            return found is null ? Unknown(kind, $"whether {image} has been pulled")
+                : Pass(kind, $"{image} is present", ImageTool.DigestIn(found));
         }
 
         (string host, string port) = Registry(image);
@@ -80,11 +84,13 @@ internal static class ImageCheck
             ["0", _] => Inform(
                 kind, $"{absent}: the kubelet will pull it before etcd starts; {host}:{port} is reachable",
                 "Run Install-EtcdImage to pull the image in advance."),
-            [not "no-tool" and var code, var said] => Warn(
-                kind, $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.DescribeFailure(code, said)})",
-                $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. Otherwise, {wayOut}."),
+            [not "no-tool" and var code, var output] => Warn(
+                kind,
+                $"{absent}, and the host cannot connect directly to {host}:{port} ({ReachabilityCheck.DescribeFailure(code, output)})",
+                $"Run Install-EtcdImage to test whether the container runtime can pull the image through {detour}. "
+                + $"If the pull fails, {remedy}."),
             _ => Warn(
-                kind, $"{absent}: the kubelet has to pull it before etcd starts",
+                kind, $"{absent}: the kubelet has to pull the image before etcd starts",
                 "Run Install-EtcdImage to pull the image in advance and test the connection to the registry."),
         };
     }
@@ -106,17 +112,18 @@ internal static class ImageCheck
             ? r with
             {
                 Severity = EtcdCheckSeverity.Warning,
-                Finding = $"{r.Finding}, but its digest is {id}; other hosts have {common}",
+                Finding = $"{r.Finding}, but the image digest is {id} on this host and {common} on other hosts",
                 Remedy = "Remove the image on this host and run Install-EtcdImage. The tag was overwritten, or the registries differ.",
             }
             : r)];
     }
 
-    private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(PreflightSubject subject, HostAnswer look)
+    private static (ImageTool? Tool, ObservedRuntime? Runtime, EtcdHostException? Failure) ToolOf(
+        PreflightSubject subject, HostAnswer inspection)
     {
         try
         {
-            KubeletFacts facts = look.Of(KubeletFacts.Query);
+            KubeletFacts facts = inspection.Of(KubeletFacts.Query);
             (ImageTool tool, ObservedRuntime? runtime) = ImagePuller.Choose(subject, facts, []);
             return (tool, runtime, null);
         }

@@ -25,7 +25,7 @@ internal sealed class PortCheck : IHostCheck
                 "/proc/$pid/cgroup" 2>/dev/null | head -n 1)
             user=$(uid "$pid")
             arguments=$({ tr '\000' '\n' < "/proc/$pid/cmdline"; } 2>/dev/null) || continue
-            # It has ended meanwhile, and what was read of it is nothing.
+            # The command line is empty if the process has exited in the meantime.
             [ -n "$arguments" ] || continue
             printf 'process|%s|%s|%s\n' "$pid" "$unit" "$program"
             [ "$program" = etcd ] || continue
@@ -54,7 +54,8 @@ internal sealed class PortCheck : IHostCheck
         return
         [
             .. Desired(subject).Select(desired => OfPort(
-                subject, desired.Key, Array.Find(sockets, s => desired.Any(w => s.ConflictsWith(IPAddress.Parse(w.Host), w.Port))), listeners)),
+                subject, desired.Key, Array.Find(sockets, s => desired.Any(w => s.ConflictsWith(IPAddress.Parse(w.Host), w.Port))),
+                listeners)),
             others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd listens on the host")
                 : Warn(
                     EtcdHostCheckKind.OtherEtcd, "another etcd listens on the host: " + others,
@@ -67,16 +68,17 @@ internal sealed class PortCheck : IHostCheck
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(PreflightSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
-    // An etcd process that another user owns is never this member, regardless of its arguments.
+    // Returns the processes that listen on the host. An etcd process that another user owns is never treated as the member's own etcd, even
+    // if its arguments match.
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);
         PodVolumes? volumes = answer.Of(HostEtcd.ManifestQuery) is { } manifest ? ObservedPod.Read(manifest)?.Volumes : null;
         foreach (string[] fields in answer.Rows("process", 3))
         {
-            string? Told(string what) => etcds[fields[0]].LastOrDefault(f => f[1] == what)?[2];
+            string? FieldOf(string what) => etcds[fields[0]].LastOrDefault(f => f[1] == what)?[2];
             (string id, string unit, string program) = (fields[0], fields[1], fields[2]);
-            (string? user, string? name, string? data) = (Told("user"), Told("name"), Told("data-dir"));
+            (string? user, string? name, string? data) = (FieldOf("user"), FieldOf("name"), FieldOf("data-dir"));
             data = data is null ? null : volumes?.HostPath(data) ?? data;
             bool isEtcd = program == "etcd";
             yield return new(

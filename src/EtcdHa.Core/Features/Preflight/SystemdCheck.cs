@@ -3,7 +3,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Checks that systemd is process 1, because the kubeadm guide runs the kubelet as a systemd unit.</summary>
+/// <summary>Checks that systemd is process 1, because the kubeadm HA etcd guide runs the kubelet as a systemd unit.</summary>
 internal sealed class SystemdCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject) => new("""
@@ -13,14 +13,14 @@ internal sealed class SystemdCheck : IHostCheck
 
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
-        string version = answer.Value("systemd") is { Length: > 0 } reported ? reported : "systemd";
+        string version = answer.Value("systemd") is { Length: > 0 } value ? value : "systemd";
         yield return answer.Value("init") switch
         {
             "systemd" => Pass(EtcdHostCheckKind.Systemd, $"{version} is process 1", version),
             null or "" => Unknown(EtcdHostCheckKind.Systemd, "the name of process 1"),
             var other => Error(
                 EtcdHostCheckKind.Systemd, $"process 1 is {other}, not systemd",
-                "Use a host that boots with systemd. EtcdHa runs the kubelet as a systemd unit, as the kubeadm guide does."),
+                "Use a host that boots with systemd. EtcdHa runs the kubelet as a systemd unit, as the kubeadm HA etcd guide does."),
         };
     }
 }

@@ -17,8 +17,9 @@ internal static class TemporaryListener
     public static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// Returns a script that starts the listener and prints its ports. If the host has an etcd manifest, the ports are left free for etcd.
-    /// The script uses setsid because sudo terminates its own session.
+    /// Returns a script that starts a temporary listener on the member's ports and prints those ports. If the host has an etcd manifest, no
+    /// listener is started, so that the ports stay free for etcd. The script uses setsid, so that the listener keeps running when sudo ends
+    /// its session.
     /// </summary>
     public static string Script(PreflightSubject subject, string marker) => $$"""
         [ ! -e {{PosixShell.Quote(MemberSteps.ManifestPath)}} ] || exit 0
@@ -26,12 +27,12 @@ internal static class TemporaryListener
             if command -v "$program" >/dev/null; then break; else program=; fi
         done
         if [ -z "$program" ]; then echo 'listener-missing|'; exit 0; fi
-        look() {
+        read_sockets() {
             taken=$(sed -En 's/.*: ({{Address(subject.Member)}}|0{8}|0{32})(:.{4}) [0-9A-F]*:0000 0A .*/\2/p' \
                 /proc/net/tcp /proc/net/tcp6 2>/dev/null) || :
         }
         is_taken() { case $taken in *":$(printf %04X "$1")"*) ;; *) return 1 ;; esac; }
-        look
+        read_sockets
         set -f
         options= ports=
         for port in {{PosixShell.Join(Ports(subject).Select(p => p.ToString(CultureInfo.InvariantCulture)))}}; do
@@ -41,7 +42,9 @@ internal static class TemporaryListener
         echo 'listener-started|'
         setsid timeout {{(int)MaxLifetime.TotalSeconds}} "$program" --accept $options /bin/true {{marker}} </dev/null >/dev/null 2>&1 3<&- &
         tries=0
-        while [ "$tries" -lt 100 ] && kill -0 $! 2>/dev/null && ! is_taken "${ports##* }"; do tries=$((tries + 1)); sleep 0.02; look; done
+        while [ "$tries" -lt 100 ] && kill -0 $! 2>/dev/null && ! is_taken "${ports##* }"; do
+            tries=$((tries + 1)); sleep 0.02; read_sockets
+        done
         for port in $ports; do if is_taken "$port"; then printf 'listener|%s\n' "$port"; fi; done
 
         """;

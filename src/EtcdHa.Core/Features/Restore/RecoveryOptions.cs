@@ -45,11 +45,13 @@ internal sealed class RecoveryOptions(ClusterContext context)
     private EtcdRecoveryOption[] WithQuorum(MemberData target)
         => target.IsUnreachable ? [Start([target]), Replace(target)] : [target.CanStart ? Start([target]) : Repair(target)];
 
-    // Sort by the position in the data, never by file time. The revision comes first, because each restore resets the Raft term and index.
+    // Sorts the recovery options by revision and then by Raft index, never by file time. The revision takes precedence, because each
+    // restore resets the Raft term and index.
     private static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all)
     {
         long? newest = all.Max(o => o.Revision);
-        return all.OrderByDescending(o => (o.Revision, o.Index)).Select(o => o with { DataLoss = o.DataLoss + RevisionRange(o.Revision, newest) });
+        return all.OrderByDescending(o => (o.Revision, o.Index))
+            .Select(o => o with { DataLoss = o.DataLoss + RevisionRange(o.Revision, newest) });
     }
 
     private async Task<MemberData> ObserveHostAsync(EtcdMember member, EtcdQuorum now, CancellationToken cancellationToken)
@@ -81,7 +83,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
             ? $"Start the {(unreachable.Length == 1 ? "host" : "hosts")} of {string.Join(", ", unreachable)}, or fix the network."
             : $"Start etcd on {string.Join(", ", targets.Select(s => s.Member.Name))} with the existing data.",
         Source = string.Join(", ", targets.Select(s => s.Member.Name)),
-        AvailableData = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.Has(context.Topology)}")),
+        AvailableData = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.DescribeData(context.Topology)}")),
         Command = targets.Any(s => s.Data is null) ? "" : "$topology | Install-EtcdCluster",
     };
 
@@ -125,12 +127,12 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
     private EtcdRecoveryOption Unusable(MemberData target) => Of(target, EtcdRecoveryMethod.None);
 
-    private EtcdRecoveryOption Of(MemberData target, EtcdRecoveryMethod path) => new()
+    private EtcdRecoveryOption Of(MemberData target, EtcdRecoveryMethod method) => new()
     {
         Topology = context.Topology,
-        Method = path,
+        Method = method,
         Source = target.Member.Name,
-        AvailableData = target.Has(context.Topology),
+        AvailableData = target.DescribeData(context.Topology),
         Revision = target.Position?.Revision,
         Index = target.Position?.Index,
         Term = target.Position?.Term,
@@ -143,22 +145,24 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
     private sealed record Seen(DataDirectoryState Data, long? Size, HostEtcd Etcd);
 
-    // Data is null if the host does not answer, or if the data is not where the topology expects it.
+    // The data that a member has on its host. The Data property is null if the host does not answer, or if etcd's data is not in the
+    // topology's data directory.
     private sealed record MemberData(EtcdMember Member, EtcdServingState Service, string Reason, DataDirectoryState? Data, long? Size)
     {
         public DataPosition? Position { get; init; }
 
-        /// <summary>The reason why the data cannot be inspected although the host answers.</summary>
+        /// <summary>The reason why a member's data cannot be inspected although its host is reachable.</summary>
         public EtcdHostException? Obstacle { get; init; }
 
         /// <summary>
-        /// Whether starting the member may be enough: its host could not be inspected, or it has data but is not running.
+        /// Whether starting the member may be enough to recover it. True if the member has data but is not running, or if its host could
+        /// not be inspected.
         /// </summary>
         public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdServingState.NotServing);
 
         public bool IsUnreachable => Data is null && Obstacle is null;
 
-        public string Has(EtcdTopology topology) => Obstacle is not null ? $"{Obstacle.Message} {Obstacle.RecommendedAction}"
+        public string DescribeData(EtcdTopology topology) => Obstacle is not null ? $"{Obstacle.Message} {Obstacle.RecommendedAction}"
             : Data is null ? $"the host does not answer ({Reason})"
             : DataOwnership.Of(topology, Member, Data).Text is { Length: > 0 } text ? text
             : "no data";

@@ -66,7 +66,8 @@ internal sealed class RestoreApiServers(
     /// <summary>Restarts the API servers one at a time. Every failure becomes part of <see cref="Failure"/>.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
-        // The last ready API server restarts too: a short outage is better than a cache with data from before the restore.
+        // Restart every API server, even the only one that is ready. A short outage is better than an API server whose cache holds data
+        // from before the restore.
         _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
 
         async Task ApplyAsync(ApiServerHost server)
@@ -81,13 +82,15 @@ internal sealed class RestoreApiServers(
     {
         await host.InspectAsync(cancellationToken);
 
-        // A restore drill on other hosts may use a copy of the production topology, with its control plane hosts.
+        // Skip an API server that uses none of the restored members. A test restore on other hosts may use a copy of the production
+        // topology, which still lists the production control plane.
         if (host.Found.Manifest is { } manifest
             && !ControlPlaneInspector.UsesMembers(
                 (await ControlPlaneInspector.InspectApiServerAsync(host.Session, topology, cancellationToken)).Rows))
         {
             events.Warning($"The API server on {host.HostName} will not be restarted, because it uses no member of {topology}: "
-                + $"{string.Join(", ", manifest.Servers)}. To point it at the restored cluster, run Update-EtcdExternalConfig -AllowOtherCluster.");
+                + $"{string.Join(", ", manifest.Servers)}. "
+                + "To point it at the restored cluster, run Update-EtcdExternalConfig -AllowOtherCluster.");
         }
         else if (host.Exists)
         {

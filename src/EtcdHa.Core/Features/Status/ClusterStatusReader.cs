@@ -41,7 +41,8 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    // The manifest on a host determines the next start. If the host was not inspected, only the running command line is known.
+    // Adds to the quorum status the problems that each member would have at its next start. The problems are found in the member's manifest
+    // or, if its host was not inspected, in the command line of the running etcd.
     private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
     {
         Problems =
@@ -71,27 +72,30 @@ internal sealed class ClusterStatusReader(
         ClusterHosts? hosts = throughSsh ? allHosts : null;
         var probe = new HealthProbe(new EtcdHealthClient(), throughSsh ? pooled : null, targets);
 
-        // Two timeouts can add up: first a member of the topology, then a member that is only in etcd's member list.
+        // Give each member less than half of the total time, because two members can time out in sequence: first a member of the topology,
+        // then a member that is only in etcd's member list.
         TimeSpan memberTime = time * 0.4;
         await using var health = new EtcdClusterClient(probe, hosts, stagingPath, memberTime);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var queryLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<ClusterView> observing =
             new ClusterObserver(topology, health, hosts, clock, memberTime).ObserveAsync(topology.Members, cancellationToken);
-        Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, patience.Token);
-        Task<DateTimeOffset?> ending = health.EarliestCertificateExpiryAsync(topology, patience.Token);
+        Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, queryLimit.Token);
+        Task<DateTimeOffset?> ending = health.EarliestCertificateExpiryAsync(topology, queryLimit.Token);
 
-        // The backup and control plane checks get most of the time, because an unchecked host makes the cluster Degraded.
+        // Give the backup and control plane checks 80% of the status timeout. If a host cannot be checked in time, the cluster is reported
+        // as Degraded.
         TimeSpan hostTime = time * 0.8;
         using var hostLimit = new CancellationTokenSource(hostTime);
         Task<EtcdBackupSchedule?> saving = topology.BackupSchedule is null
-            ? ScheduleAsync(topology, hosts, patience.Token, cancellationToken)
+            ? ScheduleAsync(topology, hosts, queryLimit.Token, cancellationToken)
             : ScheduleAsync(topology, allHosts, hostLimit.Token, cancellationToken);
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
-        // Firewalls often drop traffic to the peer port, and a host can be down. So the optional checks get little extra time.
+        // Once the members have been queried, give the optional checks only a little more time. They often hang, because a firewall drops
+        // traffic to the peer port or a host is down.
         await Task.WhenAny(observing);
-        patience.CancelAfter(time * 0.1);
+        queryLimit.CancelAfter(time * 0.1);
         await Task.WhenAll(observing, ending, saving, forcing, controlPlane);
         EtcdQuorum quorum = WithDangers(await observing, await forcing);
         EtcdQuorumMember[] serving = [.. quorum.Members.Where(m => m.ServingState == EtcdServingState.Serving)];
@@ -106,12 +110,13 @@ internal sealed class ClusterStatusReader(
         return Evaluate(stagingPath, quorum, await ending, await saving, await controlPlane);
     }
 
-    // Hosts may have timers that were registered before topologies had a schedule.
+    // Query the hosts even if the topology has no backup schedule: older EtcdHa versions installed backup timers without recording them in
+    // the topology.
     private async Task<EtcdBackupSchedule?> ScheduleAsync(
-        EtcdTopology topology, ClusterHosts? hosts, CancellationToken patience, CancellationToken cancellationToken)
+        EtcdTopology topology, ClusterHosts? hosts, CancellationToken queryLimit, CancellationToken cancellationToken)
     {
         EtcdBackupSchedule? schedule =
-            hosts is null ? null : await BackupSchedule.ObserveAsync(topology, hosts, clock, cancellationToken, patience);
+            hosts is null ? null : await BackupSchedule.ObserveAsync(topology, hosts, clock, cancellationToken, queryLimit);
         return topology.BackupSchedule is not null || schedule?.Interval is not null ? schedule : null;
     }
 }

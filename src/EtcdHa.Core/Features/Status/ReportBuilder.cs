@@ -3,7 +3,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Builds a report from the collected facts. Pure: the origin supplies the time and the workstation.</summary>
+/// <summary>
+/// Builds a report from the collected facts. Has no side effects: the caller supplies the time and the workstation's details.
+/// </summary>
 internal static class ReportBuilder
 {
     public static ClusterReport Build(ReportMaterial material)
@@ -25,7 +27,7 @@ internal static class ReportBuilder
             Backups = new(material.BackupSchedule, material.Backups.Where(b => b.ClusterId is { } id && id == ClusterId(material))),
             ControlPlane = [.. material.ControlPlane.Select(host => new ReportControlPlaneHost(host))],
 
-            // The summary is computed from the other properties.
+            // Summary is set below, because it is computed from the rest of the report.
             Summary = null!,
         };
         return report with { Summary = ReportSummarizer.Of(report, material) };

@@ -14,7 +14,7 @@ internal sealed class ReportCluster(EtcdTopology topology)
 
     // The token is not a secret: it distinguishes clusters and grants no access.
     public string? InitialClusterToken { get; } = topology.InitialClusterToken;
-    public string? FoundingClusterId { get; } = EtcdIds.AreKnown(topology) ? EtcdIds.Hex(EtcdIds.ClusterId(topology)) : null;
+    public string? BootstrapClusterId { get; } = EtcdIds.AreKnown(topology) ? EtcdIds.Hex(EtcdIds.ClusterId(topology)) : null;
     public int Quorum { get; } = (topology.Members.Count / 2) + 1;
     public string DataDirectory { get; } = topology.DataDirectory;
     public string CertificatesDirectory { get; } = topology.CertificatesDirectory;
@@ -24,6 +24,6 @@ internal sealed class ReportCluster(EtcdTopology topology)
     public double HealthCheckTimeoutSeconds { get; } = topology.HealthCheckTimeout.TotalSeconds;
     public IReadOnlyList<string> ExtraArguments { get; } = [.. topology.ExtraArgs.Select(ReportSecrets.Argument)];
 
-    // Only the names are included, because the values can be secret.
+    // The report lists only the names of the extra environment variables, because their values can be secret.
     public IReadOnlyList<string> ExtraEnvironment { get; } = [.. topology.ExtraEnvs.Select(e => e.Name)];
 }

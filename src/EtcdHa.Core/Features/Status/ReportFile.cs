@@ -38,7 +38,7 @@ internal sealed record ReportFile
 {
     public required string Member { get; init; }
     public required string Path { get; init; }
-    public required bool Right { get; init; }
+    public required bool Valid { get; init; }
     public required IReadOnlyList<string> Findings { get; init; }
     public required string? Owner { get; init; }
     public required string? Mode { get; init; }

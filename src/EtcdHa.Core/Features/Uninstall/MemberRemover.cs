@@ -71,7 +71,7 @@ internal static class MemberRemover
         return Results(answer);
     }
 
-    // The script ignores signals, because the kubelet must be restarted once its drop-in is removed.
+    // The script ignores signals, so that it cannot be interrupted between removing the kubelet's drop-in and restarting the kubelet.
     private static string RemainingFilesScript(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}
@@ -102,12 +102,12 @@ internal static class MemberRemover
 
     private static IEnumerable<EtcdStepResult> Results(RemoteOutput answer)
     {
-        RemoteAnswer reported = answer.ThrowIfFailed().Answer;
+        RemoteAnswer removal = answer.ThrowIfFailed().Answer;
         return
         [
-            .. reported.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),
-            .. reported.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host no longer takes backups")),
-            .. reported.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the drop-in was removed")),
+            .. removal.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),
+            .. removal.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host no longer takes backups")),
+            .. removal.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the drop-in was removed")),
         ];
 
         static EtcdStepResult Result(string action, string target, EtcdChange change, string reason)

@@ -12,15 +12,17 @@ namespace EtcdHa.Core.Features.Upgrade;
 /// </summary>
 internal static class ClusterDowngrade
 {
-    // The leader checks the cluster version every 4 s, and each member checks its storage version every 5 s.
+    // How long to wait for the members to report the new downgrade state. The leader checks the cluster version every 4 s, and each member
+    // checks its storage version every 5 s.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(30);
 
-    // How long to watch the members' status before trusting etcd's reply. An error may only be a lost response, and etcd 3.6 reports
-    // success for a cancellation that failed.
+    // How long to keep checking the members' status after a request to enable or cancel the downgrade, because etcd's reply is unreliable:
+    // an error may only be a lost response, and etcd 3.6 reports success for a cancellation that failed.
     private static readonly TimeSpan ConfirmationDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Enables or cancels the downgrade if necessary, and waits until the members report the new state. The caller holds the host locks.
+    /// Turns etcd's downgrade mode on or off if necessary, and waits until the members report the new mode. The caller must hold the hosts'
+    /// locks.
     /// </summary>
     /// <param name="target">The version to downgrade to, or null to cancel the downgrade.</param>
     /// <exception cref="EtcdClusterException"><c>DowngradeFailed</c>.</exception>
@@ -68,7 +70,8 @@ internal static class ClusterDowngrade
         }
     }
 
-    // A member that already runs the older version does not report a downgrade target.
+    // Checks whether a member reports the requested downgrade state. A member that already runs the older etcd version counts as done,
+    // although it reports no downgrade target.
     private static bool IsDone(EtcdEndpointHealth row, Version? target) => target is null
         ? row.DowngradeTarget is null
         : EtcdImage.MinorOf(row.Version) == target.Minor

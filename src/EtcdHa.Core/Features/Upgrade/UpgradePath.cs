@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>
 /// Computes the upgrade path of a running cluster as a sequence of topologies, called hops. A hop starts only after all members have
-/// completed the previous hop. Has no side effects.
+/// completed the previous hop.
 /// </summary>
 internal static partial class UpgradePath
 {
@@ -25,8 +25,9 @@ internal static partial class UpgradePath
         return WithTag(shaped, etcd is null ? EtcdImage.TagOf(shaped with { ImageTag = null }) : TagLike(now, etcd));
     }
 
+    /// <summary>Splits an upgrade into stages, and returns one topology for each stage.</summary>
     /// <param name="desired">The desired topology, from <see cref="Desired"/>.</param>
-    /// <param name="running">The versions that members run.</param>
+    /// <param name="running">The etcd versions that the members run.</param>
     /// <returns>At least one topology. The last one is the final state.</returns>
     public static IReadOnlyList<EtcdTopology> Hops(EtcdTopology now, EtcdTopology desired, params IReadOnlyList<Version> running)
     {
@@ -36,13 +37,15 @@ internal static partial class UpgradePath
             return [desired];
         }
 
-        // Change the etcd version first and the manifest format last. If an etcd version needs the new format, change the format in a hop
-        // before it. In a rollback or a resumed upgrade, members already run that version, so change both in one hop.
+        // The Kubernetes version determines the manifest format, and normally changes in the last stage of the upgrade. It changes earlier
+        // if an etcd version needs the new format: in a separate stage, just before that etcd version. No separate stage is used if a
+        // member already runs that etcd version, as in a rollback or a resumed upgrade.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // If a member already runs a newer patch of this minor version, use that patch, so that no member is downgraded on the way.
+            // When the upgrade passes through an etcd minor version, pick a patch release at least as new as any that a member runs.
+            // Otherwise, that member would be downgraded.
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {
@@ -74,8 +77,8 @@ internal static partial class UpgradePath
         });
     }
 
-    // Formats a version like the current tag. kubeadm's tags end with a build number, as in 3.5.30-0. Other registries may use a "v" prefix
-    // or no build number.
+    // Returns the image tag for an etcd version, in the same style as the topology's current tag. kubeadm's tags end with a build number,
+    // as in 3.5.30-0. Other registries may use a "v" prefix or no build number.
     private static string TagLike(EtcdTopology now, string etcd)
     {
         string tag = EtcdImage.TagOf(now);

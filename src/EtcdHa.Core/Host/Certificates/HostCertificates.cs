@@ -32,7 +32,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
 
         """;
 
-    /// <summary>Returns a result template with the fields that all certificates of a host share.</summary>
+    /// <summary>Returns a certificate status in which only the fields that are the same for all certificates of a host are set.</summary>
     /// <param name="member">The member; null for a control plane host.</param>
     public static EtcdCertificateStatus TemplateFor(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
     {
@@ -44,7 +44,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         Path = "",
     };
 
-    /// <summary>Inspects a member's certificates at the paths in its etcd flags, or else at the paths in the kubeadm guide.</summary>
+    /// <summary>Inspects a member's certificates at the paths in its etcd flags, or else at kubeadm's default paths.</summary>
     public async Task<ObservedCertificates> OfMemberAsync(HostSession session, CancellationToken cancellationToken)
     {
         (EtcdTopology topology, EtcdMember member) = (place.Topology, place.Member!);
@@ -78,16 +78,17 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             _ => null,
             cancellationToken)).Seen.Rows;
 
-    // The first round trip reads kubeadm's default paths and the configured paths' names. A second one is needed only if they differ.
+    // The first round trip reads the certificates at kubeadm's default paths, and finds out which paths are actually configured. A second
+    // round trip is needed only if the configured paths differ.
     private async Task<(ObservedCertificates Seen, HostAnswer First)> ObserveAsync(
         HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer?, IReadOnlyList<CertificateFile>> filesOf,
         Func<string, CertificateProfile?> profileOf, CancellationToken cancellationToken)
     {
         IReadOnlyList<CertificateFile> files = filesOf(null);
         HostAnswer first = await session.QueryAsync([.. queries, Query(files)], cancellationToken);
-        IReadOnlyList<CertificateFile> reported = filesOf(first);
-        HostAnswer answer = reported.SequenceEqual(files) ? first : await session.QueryAsync([Query(reported)], cancellationToken);
-        return (Read(answer, reported, profileOf), first);
+        IReadOnlyList<CertificateFile> actualFiles = filesOf(first);
+        HostAnswer answer = actualFiles.SequenceEqual(files) ? first : await session.QueryAsync([Query(actualFiles)], cancellationToken);
+        return (Read(answer, actualFiles, profileOf), first);
     }
 
     private static HostQuery Query(IReadOnlyList<CertificateFile> files)
@@ -126,8 +127,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         return new(rows, string.Concat(files.Where(f => f.CaPath is null).Select(f => texts[f.Path])));
     }
 
-    /// <param name="publicHalf">The public key that the host reported; empty if the host has no openssl, null if there is no key to
-    /// check.</param>
+    /// <summary>Adds the findings about the certificate file and its private key file to a certificate's status.</summary>
+    /// <param name="publicHalf">The public key that the host derived from the private key file. Empty if the host has no openssl; null if
+    /// there is no private key to check.</param>
     private static EtcdCertificateStatus WithFiles(
         EtcdCertificateStatus row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, string? publicHalf)
     {
@@ -142,7 +144,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         EtcdCertificateFinding?[] findings =
         [
             wrongKey is null ? null : new(EtcdCertificateState.KeyMismatch, $"its key {file.KeyPath} {wrongKey}"),
-            IsAccessibleToOthers(key, OthersRead) ? new(EtcdCertificateState.InsecurePermissions, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}") : null,
+            IsAccessibleToOthers(key, OthersRead)
+                ? new(EtcdCertificateState.InsecurePermissions, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}")
+                : null,
             IsAccessibleToOthers(certificate, OthersWrite)
                 ? new(EtcdCertificateState.InsecurePermissions, $"its mode is {StepChange.Octal(certificate.Mode)}") : null,
         ];

@@ -38,23 +38,25 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     /// <summary>Checks whether two CA files have a certificate in common.</summary>
     public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();
 
-    /// <summary>Checks whether this host certificate is valid and was issued after the certificate in the staging folder.</summary>
+    /// <summary>
+    /// Checks whether this certificate, which was found on a host, is valid and newer than the certificate in the staging folder.
+    /// </summary>
     /// <param name="staged">The staging folder's certificate.</param>
-    /// <param name="authority">The host's CA file.</param>
+    /// <param name="ca">The host's CA file.</param>
     /// <param name="validity">The validity period that the staged certificate was issued with.</param>
     /// <param name="now">The current time.</param>
-    public bool Supersedes(PlacedCertificate staged, PlacedCertificate authority, TimeSpan validity, DateTimeOffset now)
+    public bool Supersedes(PlacedCertificate staged, PlacedCertificate ca, TimeSpan validity, DateTimeOffset now)
     {
         if (Document is not { } own || staged.Document is not { } other || own.Sha256 == other.Sha256 || own.NotAfter < now
             || own.CommonName != other.CommonName
-            || !CertificateDocument.ReadAll(authority.Pem).Any(ca => ca is not null && own.WhyNotSignedBy(ca) is null))
+            || !CertificateDocument.ReadAll(ca.Pem).Any(issuer => issuer is not null && own.WhyNotSignedBy(issuer) is null))
         {
             return false;
         }
 
-        // kubeadm gives a leaf its CA's notBefore, so equal values say nothing about the time of issue. Both estimates of that time can be
-        // too late: the file time after the folder was copied, and notAfter minus the validity after the validity was shortened. Use the
-        // earlier one.
+        // Estimate when the staging folder's certificate was issued. Its notBefore may not tell, because kubeadm copies the CA's notBefore
+        // into every certificate. There are two estimates: the file time, and notAfter minus the validity period. The first is too late if
+        // the folder was copied, and the second if the validity period was shortened. So use the earlier of the two.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record MissingMount(string MountPoint, string Source)
 {
     /// <summary>
-    /// The shell function <c>missing_mounts DATA WAL</c>. A file system that is not mounted at boot is reported only if there is no
-    /// write-ahead log.
+    /// The shell function <c>missing_mounts DATA WAL</c>, which prints the configured mounts of these two directories that are not mounted.
+    /// A manual mount (noauto) is reported only if the write-ahead log is missing too.
     /// </summary>
     public static string Function => ShellScript.Load("missing-mounts.sh");
 
@@ -18,7 +18,7 @@ internal sealed record MissingMount(string MountPoint, string Source)
     public static MissingMount? Read(RemoteAnswer answer)
         => answer.Rows("not-mounted", 2).Select(row => new MissingMount(row[0], row[1])).FirstOrDefault();
 
-    /// <summary>Returns the error for a command that would use or replace the data.</summary>
+    /// <summary>Returns the error that refuses a command because the file system for the member's data is not mounted.</summary>
     public EtcdHostException Refusal(string hostName, EtcdMember member)
         => new(EtcdError.DataDirectoryNotMounted, hostName, Source, MountPoint) { Subject = member };
 }

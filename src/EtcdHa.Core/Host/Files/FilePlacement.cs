@@ -6,17 +6,17 @@ namespace EtcdHa.Core.Host.Files;
 internal static class FilePlacement
 {
     /// <summary>Returns the changes that the steps need, or throws if the host has a different CA. Has no side effects.</summary>
-    /// <param name="caPath">The path of the CA certificate among the steps.</param>
+    /// <param name="caPath">The path of the CA certificate, which must be one of the files that <paramref name="steps"/> install.</param>
     /// <param name="refusal">The error to throw if the host has a different CA certificate; null to replace that certificate.</param>
     public static IReadOnlyList<StepChange> Decide(
         IReadOnlyList<HostStep> steps, HostState state, string caPath, EtcdHostException? refusal)
     {
         IReadOnlyList<StepChange> changes = StepComparer.Compare(steps, state);
 
-        // A symbolic link counts as a different CA, because the path must be a regular file.
-        const StepDifference OtherAuthority = StepDifference.Content | StepDifference.Kind;
+        // A symbolic link in place of the CA certificate counts as a different CA, because the certificate must be a regular file.
+        const StepDifference OtherCa = StepDifference.Content | StepDifference.Kind;
         return refusal is not null
-            && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherAuthority) != 0)
+            && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherCa) != 0)
             ? throw refusal
             : changes;
     }
@@ -26,13 +26,13 @@ internal static class FilePlacement
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StepChange> changes, HostState state, StepTools tools, CancellationToken cancellationToken)
     {
-        StepChange[] desired = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep)];
-        if (desired.Length > 0)
+        StepChange[] pending = [.. changes.Where(c => c.Change != EtcdChange.Unchanged && c.Step is not UnitStep)];
+        if (pending.Length > 0)
         {
-            await tools.ApplyAsync(desired, () => session.PlaceAsync(changes, state, cancellationToken), cancellationToken);
+            await tools.ApplyAsync(pending, () => session.PlaceAsync(changes, state, cancellationToken), cancellationToken);
         }
 
-        foreach (StepChange change in desired)
+        foreach (StepChange change in pending)
         {
             tools.Log.Verbose($"{session.HostName}: {change.Change} {change.Path} ({change.Reason})");
         }

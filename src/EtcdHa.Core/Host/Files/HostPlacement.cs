@@ -23,14 +23,14 @@ internal static class HostPlacement
     public static (string Script, IReadOnlyList<ReadOnlyMemory<byte>> Inputs) Script(
         IEnumerable<StepChange> changes, HostState state, string placement, int attempt = 1)
     {
-        StepChange[] desired = [.. changes.Where(c => c.Change != EtcdChange.Unchanged)];
-        StagedChange[] all = Stages(desired, state);
+        StepChange[] pending = [.. changes.Where(c => c.Change != EtcdChange.Unchanged)];
+        StagedChange[] all = Stages(pending, state);
         StagedChange[] files = [.. all.Where(f => !f.Step.IsInHome)];
         StagedChange[] own = [.. all.Where(f => f.Step.IsInHome)];
         string id = string.Create(CultureInfo.InvariantCulture, $"{placement}.{attempt}");
         string[] lines =
         [
-            .. desired.Where(c => c.Step is DirectoryStep)
+            .. pending.Where(c => c.Step is DirectoryStep)
                 .Select(c => Line("make_directory", c.Path, StepChange.Octal(((DirectoryStep)c.Step).Mode))),
             .. MakeStages(files, id),
             .. StageAll(files),
@@ -44,11 +44,11 @@ internal static class HostPlacement
     private static string OwnScript(StagedChange[] file, string id) => "set -eu; umask 077; input() { cat; }\n" + Functions
         + string.Join('\n', [.. MakeStages(file, id), .. StageAll(file), .. PutAll(file)]) + "\n";
 
-    private static StagedChange[] Stages(StepChange[] desired, HostState state)
+    private static StagedChange[] Stages(StepChange[] pending, HostState state)
     {
         var directories = new List<string>();
         var files = new List<StagedChange>();
-        foreach (StepChange change in desired)
+        foreach (StepChange change in pending)
         {
             if (change.Step is FileStep step)
             {
@@ -65,8 +65,8 @@ internal static class HostPlacement
         return [.. files];
     }
 
-    // Set the names and the traps before creating the directories. SIGPIPE is trapped too, because writing to a closed connection would
-    // otherwise kill the shell before it cleans up.
+    // Returns the script lines that create the temporary directories. The cleanup traps are set first, so that no directory is left behind.
+    // SIGPIPE is trapped too, because a write to a closed connection would otherwise kill the shell before the cleanup.
     private static IEnumerable<string> MakeStages(StagedChange[] files, string id)
     {
         StagedChange[] stages = [.. files.DistinctBy(f => f.Stage)];
@@ -80,8 +80,8 @@ internal static class HostPlacement
         ];
     }
 
-    // Handle many files with one process where possible, because starting processes takes most of the time. Files are verified one by one
-    // only if the combined checksums do not match.
+    // Returns the script lines that write and verify the temporary files. Starting processes takes most of the time, so one sha256sum call
+    // checks all files. The files are checked one by one only if that call finds a mismatch.
     private static IEnumerable<string> StageAll(StagedChange[] files) => files.Length == 0 ? [] :
     [
         .. files.Select(f => Line($"stage {f.Word}", f.Change.Path)),

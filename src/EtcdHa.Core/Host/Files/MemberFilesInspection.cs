@@ -27,19 +27,26 @@ internal sealed class MemberFilesInspection(
     /// <summary>The marker for a private key whose public key cannot be derived.</summary>
     internal const string Unreadable = "unreadable";
 
-    /// <summary>All paths except directories in the certificates directory (following links) and in the SSH user's <c>~/pki</c>.</summary>
+    /// <summary>
+    /// The paths of all files found in the certificates directory and in the SSH user's <c>~/pki</c>. Directories are not listed. Symbolic
+    /// links are followed only in the certificates directory.
+    /// </summary>
     public IReadOnlyList<string> Found => found;
 
-    // The kubeadm guide copies files through the home directory, which can leave keys in ~/pki. Links there are not followed.
-    /// <param name="known">Keys whose public key is already known. The host skips openssl for a file with the same checksum.</param>
+    /// <summary>
+    /// Returns a query that inspects a host's certificates directory. The query also lists ~/pki, because the manual copy steps of the
+    /// kubeadm HA etcd guide can leave private keys there. Symbolic links in ~/pki are not followed.
+    /// </summary>
+    /// <param name="known">The private keys whose public key is already known. If a key file on the host has the same checksum as one of
+    /// these keys, the host does not run openssl for that file.</param>
     public static HostQuery<MemberFilesInspection> Query(
         string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)
     {
         return new(
-            Functions + string.Concat(names.Select(Ask)) + $"found -L {PosixShell.Quote(root)}\nfound -P \"$home/pki\"\n",
+            Functions + string.Concat(names.Select(QueryFor)) + $"found -L {PosixShell.Quote(root)}\nfound -P \"$home/pki\"\n",
             answer => Read(answer, names));
 
-        string Ask(string name)
+        string QueryFor(string name)
         {
             string path = PosixShell.Quote(UnixPath.Join(root, name));
             string sha256 = known.GetValueOrDefault(name)?.Sha256 ?? "unknown";
@@ -52,16 +59,16 @@ internal sealed class MemberFilesInspection(
     {
         string[] keyNames = [.. names.Where(StagedFile.IsKeyPath)];
         string[] certificateNames = [.. names.Except(keyNames, StringComparer.Ordinal)];
-        string[] reported = answer.Values("crt");
+        string[] certificateRows = answer.Values("crt");
         string[] keys = answer.Values("pub");
-        bool isComplete = reported.Length == certificateNames.Length && keys.Length == keyNames.Length;
-        if (!isComplete || reported.Concat(keys.Where(k => k != Unreadable)).Any(text => !Base64.IsValid(text)))
+        bool isComplete = certificateRows.Length == certificateNames.Length && keys.Length == keyNames.Length;
+        if (!isComplete || certificateRows.Concat(keys.Where(k => k != Unreadable)).Any(text => !Base64.IsValid(text)))
         {
             throw answer.Unreadable();
         }
 
         return new MemberFilesInspection(
-            Present(certificateNames, reported).ToDictionary(
+            Present(certificateNames, certificateRows).ToDictionary(
                 p => p.Name, p => Encoding.UTF8.GetString(Convert.FromBase64String(p.Text))),
             Present(keyNames, keys).ToDictionary(p => p.Name, p => p.Text),
             answer.Values("found"));

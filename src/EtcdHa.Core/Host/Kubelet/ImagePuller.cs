@@ -29,7 +29,7 @@ internal static class ImagePuller
         }
         catch (EtcdTimeoutException)
         {
-            // If the tool hangs, report the digest as unknown. Nothing else depends on the digest.
+            // If the container tool hangs, report the image digest as unknown instead of failing. The digest is only informational.
             return null;
         }
     }
@@ -98,8 +98,8 @@ internal static class ImagePuller
             RemoteOutput answer = await session.RunAsync("pull " + image, PullScript(tool, runtime, image), wait, cancellationToken);
             if (answer.ExitCode == PullFailed)
             {
-                string said = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
-                throw new EtcdHostException(errorId, target.HostName, tool.Name, image, said, setting) { Subject = target.Member };
+                string errorText = RemoteText.LastLines(answer.ErrorOutput.Span) + IgnoredSettings(tool, runtime, image);
+                throw new EtcdHostException(errorId, target.HostName, tool.Name, image, errorText, setting) { Subject = target.Member };
             }
 
             bool wasThere = answer.ThrowIfFailed().Answer.Value("present") is not null;
@@ -115,15 +115,16 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Returns the runtime's sandbox (pause) image; null if it is unknown. With Docker Engine the kubelet chooses the image, and its
-    /// default is the one in kubeadm's image list.
+    /// Returns the container runtime's sandbox (pause) image; null if it is unknown. Docker Engine leaves the choice to the kubelet, so for
+    /// Docker the result is the pause image in kubeadm's image list.
     /// </summary>
     public static string? SandboxImage(ObservedRuntime runtime, EtcdTopology topology) => runtime.SandboxImage
         ?? (runtime.Runtime == EtcdContainerRuntime.Docker
             ? KubeadmImages.All(topology).First(i => i.Repository.EndsWith("/pause", StringComparison.Ordinal)).Image
             : null);
 
-    /// <exception cref="EtcdHostException"><c>ImageToolNotFound</c>, and the errors of <see cref="KubeletSettingsResolver.RuntimeFor"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>ImageToolNotFound</c>, and the errors of
+    /// <see cref="KubeletSettingsResolver.RuntimeFor"/>.</exception>
     public static (ImageTool Tool, ObservedRuntime? Runtime) Choose(MemberTarget target, KubeletFacts facts, List<string> warnings)
     {
         string? endpoint = target.Kubelet.ContainerRuntimeEndpoint;
@@ -145,7 +146,8 @@ internal static class ImagePuller
     private static string? EndpointOf(ObservedRuntime? runtime)
         => runtime?.Runtime == EtcdContainerRuntime.Docker ? null : runtime?.Endpoint;
 
-    // The kubelet may be able to pull an image that ctr cannot.
+    // Returns a hint about the containerd registry settings that ctr ignores. Because of them, the kubelet may be able to pull an image
+    // that ctr cannot.
     private static string IgnoredSettings(ImageTool tool, ObservedRuntime? runtime, string image)
     {
         string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
@@ -155,8 +157,9 @@ internal static class ImagePuller
                 + " Install crictl on the host to pull with all of containerd's settings.";
     }
 
-    // ctr takes a single directory. containerd uses the first directory of config_path that has a folder for the registry, with its port
-    // written as :5000 or as _5000_, or the folder _default (containerd: remotes/docker/config, HostDirFromRoot).
+    // Chooses the directory of registry host settings to pass to ctr, which accepts only one. As in containerd (remotes/docker/config,
+    // HostDirFromRoot), it is the first directory in config_path that has a folder for the registry or a folder named _default. In a folder
+    // name, the registry's port can be written as :5000 or _5000_.
     private static string HostsScript(string? configPath, string registry)
     {
         string[] names = [registry, registry.Replace(':', '_') + "_", "_default"];
@@ -174,7 +177,7 @@ internal static class ImagePuller
         {{tool.QueryScript(image)}}if [ -n "$found" ]; then printf 'present|%s\n' "$found"; exit 0; fi
         {{HostsScript(runtime?.RegistryConfigPath, ImageTool.RegistryOf(image))}}
         {{tool.Pull}} >&2 || exit {{PullFailed}}
-        found=$(look 2>/dev/null) || found=
+        found=$(inspect_image 2>/dev/null) || found=
         printf 'pulled|%s\n' "$found"
         """.ReplaceLineEndings("\n");
 }

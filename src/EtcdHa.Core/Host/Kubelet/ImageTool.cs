@@ -4,14 +4,16 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>A command-line tool that pulls images, and its shell commands.</summary>
-/// <param name="Inspect">The command that prints details of <c>$image</c>, including its ID or digest. It prints nothing or fails if the image
-/// is absent.</param>
+/// <param name="Inspect">The command that prints details of <c>$image</c>, including its ID or digest. It prints nothing or fails if the
+/// image is absent.</param>
 /// <param name="Pull">The command that pulls <c>$image</c>. ctr reads the registry's mirrors from the directory <c>$hosts</c>.</param>
 /// <param name="Run">The command prefix that runs a program from <c>$image</c>, without a network and with <c>$folder</c> mounted at
 /// <c>/restore</c>; null if the tool can only run pods.</param>
 internal sealed partial record ImageTool(string Name, string Inspect, string Pull, string? Run)
 {
-    /// <summary>The command that prints the result of <see cref="QueryScript"/> as one line: <c>image|…</c>.</summary>
+    /// <summary>
+    /// The shell command that prints the image details from <see cref="QueryScript"/> as one line that starts with <c>image|</c>.
+    /// </summary>
     public const string PrintFound = """
         printf 'image|%s\n' "$(printf '%s' "$found" | tr '\n' ' ')"
 
@@ -48,12 +50,13 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     }
 
     /// <summary>
-    /// Returns a script that sets <c>$image</c>, and sets <c>$found</c> to the image's details, or to empty if the image is absent.
+    /// Returns a script that inspects a container image. The script stores the image name in <c>$image</c> and the image's details in
+    /// <c>$found</c>, which is empty if the host lacks the image.
     /// </summary>
     public string QueryScript(string image) => $$"""
         image={{PosixShell.Quote(image)}}
-        look() { {{Inspect}}; }
-        found=$(look 2>/dev/null) || found=
+        inspect_image() { {{Inspect}}; }
+        found=$(inspect_image 2>/dev/null) || found=
 
         """.ReplaceLineEndings("\n");
 

@@ -7,19 +7,20 @@ namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>The desired kubelet settings for a host, and the changes that apply them.</summary>
 /// <param name="Version">The version from <c>kubelet --version</c>; null if unknown.</param>
-/// <param name="Changes">One change per step, including unchanged steps.</param>
+/// <param name="Changes">One entry for each kubelet file, directory or systemd unit, including those that need no change.</param>
 internal sealed record KubeletDecision(KubeletSettings Settings, string? Version, UnitState Unit, IReadOnlyList<StepChange> Changes);
 
 /// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
 internal static class KubeletInstaller
 {
-    // Settings that cover the unit and the files of every kubelet generation, because the host is inspected before its generation is known.
+    // Placeholder settings for inspecting a host before its kubelet version is known. With these settings, the inspection covers every file
+    // that any kubelet version needs.
     private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
 
     /// <summary>
-    /// Detects the kubelet's version and container runtime, and installs the drop-in and configuration for that kubelet generation. If
-    /// anything changed, restarts the kubelet and waits until it runs with the new files. A KubeletConfiguration from another generation is
-    /// left in place, unused.
+    /// Detects the kubelet's version and container runtime, and installs the drop-in and configuration in the format that this kubelet
+    /// version needs. If anything changed, restarts the kubelet and waits until it runs with the new files. A KubeletConfiguration file
+    /// that the new format does not use is left in place.
     /// </summary>
     /// <exception cref="EtcdHostException">
     /// The errors of <see cref="Query"/>: nothing was changed. <c>KubeletNotRunning</c>: the kubelet did not start; the message ends with
@@ -118,7 +119,7 @@ internal static class KubeletInstaller
             List<string> warnings = [.. settings.Warnings];
             IReadOnlyList<StepChange> changes = KubeletCustomSettings.Keep(
                 StepComparer.Compare(MemberSteps.KubeletService(options, settings), answer.State), answer, options, settings, warnings);
-            return new(settings with { Warnings = warnings }, facts.Version is { Length: > 0 } reported ? reported : null, unit, changes);
+            return new(settings with { Warnings = warnings }, facts.Version is { Length: > 0 } version ? version : null, unit, changes);
         }
     }
 
@@ -142,8 +143,11 @@ internal static class KubeletInstaller
         if (answer.ExitCode == UnitRestart.NotRunning)
         {
             string journal = KubeletJournal.Excerpt(answer.Text);
-            string said = journal.Length > 0 ? journal : RemoteText.LastLines(restarted.ErrorOutput.Span);
-            throw new EtcdHostException(EtcdError.KubeletNotRunning, target.HostName, wait.TotalSeconds, said) { Subject = target.Member };
+            string errorText = journal.Length > 0 ? journal : RemoteText.LastLines(restarted.ErrorOutput.Span);
+            throw new EtcdHostException(EtcdError.KubeletNotRunning, target.HostName, wait.TotalSeconds, errorText)
+            {
+                Subject = target.Member,
+            };
         }
 
         return StatScript.ReadUnitLine(answer.ThrowIfFailed().Answer);

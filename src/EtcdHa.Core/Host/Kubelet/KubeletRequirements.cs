@@ -3,12 +3,15 @@ using EtcdHa.Core.Documents.Kubelet;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>Checks what the kubelet requires of a host, other than a container runtime, to start etcd. Has no side effects.</summary>
+/// <summary>Checks what the kubelet requires of a host, other than a container runtime, to start etcd.</summary>
 internal static partial class KubeletRequirements
 {
     private const int LongestPodName = 253;
 
-    /// <summary>Returns the unmet requirements, each with its preflight check and the error that an install step would throw.</summary>
+    /// <summary>
+    /// Returns the kubelet's requirements that a host does not meet. Each entry names the related preflight check and the error that an
+    /// installation would throw.
+    /// </summary>
     public static IEnumerable<(EtcdHostCheckKind Check, EtcdHostException Error)> Unmet(
         MemberTarget target, KubeletOptions options, KubeletFacts facts)
     {

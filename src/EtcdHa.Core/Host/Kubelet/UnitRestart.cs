@@ -23,14 +23,15 @@ internal static class UnitRestart
 
         """;
 
-    // If the healthz port was already open before the restart, it may belong to another program, so the port alone is not enough.
+    // The script that restarts the kubelet. If the kubelet's healthz port was already open before the restart, another program may own the
+    // port. In that case, an open port does not show that the kubelet has started.
     private const string Restart = """
-        since=$(date +%s) proof=port
-        [ "$later" = 1 ] && ! listening || proof=start
+        since=$(date +%s) wait_for=port
+        [ "$later" = 1 ] && ! listening || wait_for=start
         systemctl daemon-reload
         [ "$enabled" = 1 ] || systemctl is-enabled --quiet -- "$name" || systemctl enable -- "$name" || :
         systemctl restart -- "$name" || :
-        printf 'since|%s\nproof|%s\n' "$since" "$proof"
+        printf 'since|%s\nwait_for|%s\n' "$since" "$wait_for"
 
         """;
 
@@ -42,7 +43,8 @@ internal static class UnitRestart
         => $"name={PosixShell.Quote(unit)} enabled={(isEnabled ? 1 : 0)} later={(isVerifiedLater ? 1 : 0)}\n" + Listening + Restart;
 
     /// <summary>
-    /// Returns the script that waits for the kubelet. It is read-only, so other changes to the host can run at the same time.
+    /// Returns a script that waits for the kubelet to start. The script changes nothing, so other scripts can change the host at the same
+    /// time.
     /// </summary>
     /// <param name="wait">How long to wait for the kubelet after systemctl has returned.</param>
     /// <param name="restarted">The output of <see cref="Script"/>.</param>
@@ -50,8 +52,9 @@ internal static class UnitRestart
     {
         return StatScript.UnitFunction + Listening + string.Create(
             CultureInfo.InvariantCulture,
-            $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} {Told("since")} {Told("proof")}\n") + Wait;
+            $"name={PosixShell.Quote(unit)} wait={(int)Math.Ceiling(wait.TotalSeconds)} {Assignment("since")} {Assignment("wait_for")}\n")
+            + Wait;
 
-        string Told(string name) => $"{name}={PosixShell.Quote(restarted.Value(name) ?? throw restarted.Unreadable())}";
+        string Assignment(string name) => $"{name}={PosixShell.Quote(restarted.Value(name) ?? throw restarted.Unreadable())}";
     }
 }

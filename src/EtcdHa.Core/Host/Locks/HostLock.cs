@@ -4,46 +4,48 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// The lock of one host. The first script that changes the host acquires the lock in the same round trip, and the run releases it at the
-/// end. Every such script first checks that this run still holds the lock. Between scripts, a heartbeat renews the lock; without heartbeats
-/// the lock expires.
+/// The lock that one command holds on one host. The first script that changes the host acquires the lock in the same round trip, and every
+/// later script first checks that the lock is still held. A heartbeat renews the lock between scripts; without heartbeats, the lock
+/// expires. The command releases the lock when it ends.
 /// </summary>
 /// <param name="shell">Returns the host's current shell, which changes after a dropped connection.</param>
 internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDisposable
 {
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(5);
 
-    // A busy host may need this long, and the next command is refused until the lock is released. After Ctrl+C, the short timeout applies
-    // instead.
+    // The timeout for releasing the lock. It is long enough for a busy host, because a lock that is not released blocks the next command.
+    // After Ctrl+C, a shorter timeout applies.
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(20);
 
     private CancellationTokenSource _ending = new();
     private Task _heartbeat = Task.CompletedTask;
-    private CancellationToken _asked;
+    private CancellationToken _callerToken;
     private bool _isHeld;
     private bool _mayBeHeld;
     private string? _seen;
 
     /// <summary>
-    /// Records the host's change counter from a response. Only the first value is kept, because decisions may rely on that response.
+    /// Remembers the host's count of changes, so that a later script can detect that another command has changed the host. Only the count
+    /// from the first query is kept, because the plan may be based on that query.
     /// </summary>
     public void RecordChangeCounter(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
-    /// <summary>Acquires the lock, or confirms that this run still holds it.</summary>
+    /// <summary>Acquires the lock, or confirms that this command still holds it.</summary>
     /// <exception cref="EtcdLockException"><c>HostLocked</c>, <c>HostLockLost</c>, <c>HostStepStillRunning</c>.</exception>
     public async Task<RemoteOutput> AcquireAsync(CancellationToken cancellationToken)
         => (await RunAsync(new RemoteScript("acquire the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
 
     /// <param name="stages">The directories in which the script creates temporary files.</param>
-    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: nothing was changed.</exception>
+    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: nothing was
+    /// changed.</exception>
     public Task<RemoteOutput> ChangeAsync(RemoteScript script, IEnumerable<string> stages, CancellationToken cancellationToken)
         => RunAsync(script with { Text = HostLockScript.Wrap(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
     /// <summary>
-    /// Acquires the lock in order to report and clean up an interrupted run. This is needed when the current run has nothing to change,
-    /// because normally the first change does both.
+    /// Warns about an interrupted earlier command on the host, and removes that command's temporary files. Both happen when the host's lock
+    /// is acquired, normally at the first change. Call this method only if the host needs no change.
     /// </summary>
-    /// <param name="openRun">The ID of the run that was unfinished when the host was inspected.</param>
+    /// <param name="openRun">The run ID of the command that was unfinished when the host was inspected.</param>
     public async Task CleanUpInterruptedRunAsync(string openRun, CancellationToken cancellationToken)
     {
         if (!_isHeld && openRun != run.Identity.RunId)
@@ -54,7 +56,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdLockException)
             {
-                // The other run is still active, and will clean up after itself.
+                // The lock is taken, so the earlier command is still running. That command will remove its own temporary files.
             }
         }
     }
@@ -69,7 +71,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             _mayBeHeld = _isHeld = false;
             RemoteScript release = Script("release the lock", HostLockScript.Release(run)) with
             {
-                Timeout = _asked.IsCancellationRequested ? ShortTimeout : ReleaseTimeout,
+                Timeout = _callerToken.IsCancellationRequested ? ShortTimeout : ReleaseTimeout,
             };
             Task released = shell().RunAsync(release, CancellationToken.None);
             await released.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -90,7 +92,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         _mayBeHeld = true;
-        _asked = cancellationToken;
+        _callerToken = cancellationToken;
         RemoteOutput output = await shell().RunAsync(
             script with { AsRoot = true, OnCancelled = HostLockScript.Release(run) }, cancellationToken);
         if (OwnOutput(output) is { } own)
@@ -120,8 +122,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         throw output.Answer.Unreadable();
     }
 
-    // Returns the output after the marker line, which confirms that the lock is held and the journal is written; null if there is no
-    // marker.
+    // Returns a script's output without the lock wrapper's output; null if the script never started. The wrapper prints a marker line just
+    // before the script starts, after it has taken the lock and written the journal.
     private static RemoteOutput? OwnOutput(RemoteOutput output)
     {
         ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.StartMarker + "\n");
@@ -138,13 +140,14 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         {
             try
             {
-                // A heartbeat in progress is not canceled, because stopping its script must not overlap with the release.
+                // Never cancel a running heartbeat. The cancellation would still be stopping the heartbeat script while the lock is being
+                // released.
                 await shell().RunAsync(Script("renew the lock", HostLockScript.Heartbeat(run)), CancellationToken.None);
             }
             catch (EtcdSudoException e)
             {
-                // Stop trying and let the lock expire. Every further attempt, including the release, would be another failed authentication
-                // and could lock the account.
+                // sudo failed, so stop the heartbeats and let the host's lock expire. Each further heartbeat, or releasing the lock, would
+                // be another failed authentication and could lock out the user account.
                 run.Log.Verbose($"{shell().Host}: stopped sending lock heartbeats: {e.Message}");
                 _mayBeHeld = false;
                 return;

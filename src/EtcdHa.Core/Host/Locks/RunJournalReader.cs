@@ -8,7 +8,10 @@ namespace EtcdHa.Core.Host.Locks;
 /// </summary>
 internal static class RunJournalReader
 {
-    /// <summary>Returns every run on a host, newest first. The lock holder is included even if it is not in the journal.</summary>
+    /// <summary>
+    /// Returns every cmdlet execution (run) that a host has recorded, newest first. The lock's holder is included even if it is not in the
+    /// journal.
+    /// </summary>
     /// <param name="answer">The output of <see cref="HostLockScript.ReadJournal"/>.</param>
     public static IReadOnlyList<EtcdRunJournal> ReadAll(RemoteAnswer answer)
     {
@@ -22,7 +25,7 @@ internal static class RunJournalReader
         return [.. runs.OrderByDescending(r => r.StartedAt)];
     }
 
-    /// <summary>Returns the run that holds the lock; null if the host is not locked or the lock has expired.</summary>
+    /// <summary>Returns the cmdlet execution that holds the lock; null if the host is not locked or the lock has expired.</summary>
     public static EtcdRunJournal? Holder(RemoteAnswer answer)
     {
         Dictionary<string, string> fields = Fields(answer.Values("lock"));
@@ -39,7 +42,9 @@ internal static class RunJournalReader
             : Run(answer.Host, fields, [], EtcdRunState.Running) with { LastHeartbeat = beat, ExpiresAt = expires, IsStepRunning = isBusy };
     }
 
-    /// <summary>Returns the interrupted run whose journal was found when the lock was acquired; null if there is none.</summary>
+    /// <summary>
+    /// Returns the journal of an earlier, interrupted command that was found on the host when its lock was acquired; null if there is none.
+    /// </summary>
     public static EtcdRunJournal? Earlier(RemoteAnswer answer) => Journals(answer, "earlier", null).FirstOrDefault();
 
     private static IEnumerable<EtcdRunJournal> Journals(RemoteAnswer answer, string name, EtcdRunJournal? holder)
@@ -135,7 +140,7 @@ internal static class RunJournalReader
     private static DateTimeOffset Time(long seconds)
         => DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(seconds, 0, DateTimeOffset.MaxValue.ToUnixTimeSeconds()));
 
-    // The cap is far above any real timestamp, and keeps the sum of a few values from overflowing.
+    // Parses a number of seconds. The result is capped far above any real timestamp, so that adding a few results cannot overflow.
     private static long Seconds(string digits)
         => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
             ? Math.Min(seconds, long.MaxValue / 4)

@@ -3,7 +3,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>Builds the errors and warnings about other runs.</summary>
+/// <summary>Builds the errors and warnings about other commands that hold a host's lock or were interrupted.</summary>
 internal static class RunText
 {
     /// <summary>
@@ -19,7 +19,8 @@ internal static class RunText
             HostLockScript.Locked when holder is not null => Locked(holder),
             HostLockScript.Lost => new EtcdLockException(EtcdError.HostLockLost, host, lost) { Subject = host, Holder = holder },
             HostLockScript.ChangedMeanwhile => new EtcdLockException(EtcdError.HostChangedConcurrently, host) { Subject = host },
-            HostLockScript.Locked or HostLockScript.StepRunning => new EtcdLockException(EtcdError.HostStepStillRunning, host) { Subject = host },
+            HostLockScript.Locked or HostLockScript.StepRunning
+                => new EtcdLockException(EtcdError.HostStepStillRunning, host) { Subject = host },
             HostLockScript.NoFlock
                 => new EtcdHostException(EtcdError.RemoteToolNotFound, host, "flock (package util-linux)") { Subject = host },
             _ => null,
@@ -44,11 +45,12 @@ internal static class RunText
             ? $"in the step '{step.Action}'{(run.HostName is null ? $" on {step.HostName}" : "")} that started at {Time(step.StartedAt)}"
             : "between two steps";
         return $"{run.HostName ?? run.StagingPath}: an earlier run {how}, {where}: {Describe(run)}. "
-            + "This run cleans up its temporary files and continues from there.";
+            + "This run removes the earlier run's temporary files and continues from there.";
     }
 
-    /// <summary>Describes a run by its owner, process, command and start time.</summary>
-    public static string Describe(EtcdRunJournal run) => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
+    /// <summary>Describes a cmdlet execution by its owner, process, command and start time.</summary>
+    public static string Describe(EtcdRunJournal run)
+        => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
 
     private static string Time(DateTimeOffset? time)
         => time?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture) ?? "an unknown time";

@@ -13,13 +13,14 @@ internal static class VersionGate
     private static readonly EtcdVersionSpan TwoNames = EtcdVersionSpan.Of("3.6.0", "3.7.0");
 
     /// <summary>The features that the manifest's probes require from the etcd image.</summary>
-    private static readonly (Func<EtcdManifestShape, bool> Asks, EtcdVersionSpan Has, string Reason)[] Probes =
+    private static readonly (Func<EtcdManifestShape, bool> IsUsedBy, EtcdVersionSpan Versions, string Reason)[] Probes =
     [
-        // etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5 (#17039); kubernetes/kubernetes#124465.
+        // Sources for /livez and /readyz: etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5 (#17039); kubernetes/kubernetes#124465.
         (shape => shape.ReadinessPath is not null, EtcdVersionSpan.Of("3.4.29 3.5.11", null),
             "the manifest's probes use /livez and /readyz, which"),
 
-        // kubeadm util/staticpod EtcdProbe before kubernetes/kubernetes#81385. Kubernetes' etcd 3.6 images have no shell.
+        // Before kubernetes/kubernetes#81385, kubeadm's liveness probe ran a shell command (util/staticpod EtcdProbe). Such a manifest does
+        // not work with Kubernetes' etcd 3.6 images, which have no shell.
         (shape => !shape.ListensForMetrics, EtcdVersionSpan.Of("3.2.0", "3.6.0"),
             "the manifest's probe needs a shell in the image, which"),
     ];
@@ -44,7 +45,7 @@ internal static class VersionGate
                 EtcdError.ImageTagIncompatible, tag, topology.KubernetesVersion, reason, NearestPairs(topology));
         }
 
-        // A non-default metrics port also adds an extra argument.
+        // A non-default metrics port adds --listen-metrics-urls, so check that the etcd version supports that flag too.
         bool movesMetrics = topology.Members.Any(m => (m.MetricsPort ?? topology.MetricsPort) != EtcdManifestShape.KubeadmMetricsPort);
         string[] moved = movesMetrics ? [EtcdFlags.ListenMetricsUrls] : [];
         foreach (string flag in topology.ExtraArgs.Select(a => a.Name).Concat(moved).Distinct())
@@ -65,7 +66,7 @@ internal static class VersionGate
         return ShapeOf(topology).ListensForMetrics ? renamed.Prepend(EtcdFlags.ListenMetricsUrls) : renamed;
     }
 
-    /// <summary>Returns kubeadm's default arguments that etcd 3.6 renamed.</summary>
+    /// <summary>Returns those of kubeadm's default etcd arguments whose names changed in etcd 3.6.</summary>
     public static IEnumerable<EtcdNameValue> DefaultArguments(EtcdTopology topology) =>
         ShapeOf(topology).RenamedArguments(EtcdImage.UsesCurrentFlagNames(KubernetesReleases.Of(topology), EtcdImage.TagOf(topology)));
 
@@ -78,13 +79,13 @@ internal static class VersionGate
     {
         Version etcd = EtcdImage.VersionOf(EtcdImage.TagOf(topology))!;
         EtcdManifestShape shape = ShapeOf(topology);
-        (string What, EtcdVersionSpan Has)[] needs =
+        (string What, EtcdVersionSpan Versions)[] needs =
         [
             .. FlagsOf(topology).Select(f => ($"the manifest has --{f}, which", EtcdFlags.Find(f)!)),
-            .. Probes.Where(p => p.Asks(shape)).Select(p => (p.Reason, p.Has)),
+            .. Probes.Where(p => p.IsUsedBy(shape)).Select(p => (p.Reason, p.Versions)),
         ];
-        (string What, EtcdVersionSpan Has) unmet = needs.FirstOrDefault(n => !n.Has.Includes(etcd));
-        return unmet.What is null ? null : $"{unmet.What} {unmet.Has}";
+        (string What, EtcdVersionSpan Versions) unmet = needs.FirstOrDefault(n => !n.Versions.Includes(etcd));
+        return unmet.What is null ? null : $"{unmet.What} {unmet.Versions}";
     }
 
     private static void CheckFlag(string flag, EtcdTopology topology, Version etcd, List<string> warnings)
@@ -107,12 +108,12 @@ internal static class VersionGate
     }
 
     /// <summary>
-    /// Suggests compatible combinations: the same Kubernetes version with kubeadm's default image, and the same image with the closest
-    /// Kubernetes version.
+    /// Suggests compatible pairs of Kubernetes version and etcd image: the same Kubernetes version with kubeadm's default image, and the
+    /// same image with the closest Kubernetes version.
     /// </summary>
     private static string NearestPairs(EtcdTopology topology)
     {
-        // The default image is unknown for a minor version that is newer than the table.
+        // kubeadm's default etcd image is known only for the Kubernetes minor versions in KubernetesReleases.All.
         bool isKnown = KubernetesReleases.All.Any(r => r.Minor == KubernetesReleases.Of(topology).Minor);
         string tag = isKnown ? $"image tag {EtcdImage.TagOf(topology with { ImageTag = null })}"
             : "the image tag from kubeadm config images list";

@@ -11,14 +11,15 @@ internal sealed record RunningIds(EtcdMember Member, string? ClusterId, string? 
 /// </summary>
 internal static class BootstrapIds
 {
-    // The search tries 2^n subsets of n members, so n is limited. etcd recommends at most 7 members.
+    // The largest topology for which IsBootstrappedBy searches for the original members. The search tries all 2^n subsets of n members, so
+    // it needs a limit. etcd recommends at most 7 members.
     private const int MaxBootstrapMembers = 12;
 
     /// <summary>
     /// Explains for each member why its cluster ID does not match the topology. The text is empty if the ID matches or cannot be checked.
     /// </summary>
     /// <param name="topology">The topology. Nothing is compared if its token has not been generated yet.</param>
-    /// <returns>One text per answer, in the same order.</returns>
+    /// <returns>One explanation per member, in the order of the input.</returns>
     public static IReadOnlyList<string> Explain(EtcdTopology topology, IReadOnlyList<RunningIds> answers)
     {
         string[] running = [.. answers.Select(a => a.ClusterId).OfType<string>().Distinct(StringComparer.Ordinal)];
@@ -27,13 +28,13 @@ internal static class BootstrapIds
             return [.. answers.Select(_ => "")];
         }
 
-        string founded = EtcdIds.Hex(EtcdIds.ClusterId(topology));
-        string? own = running.Contains(founded) ? founded : running.FirstOrDefault(id => IsBootstrappedBySubset(topology, id));
+        string bootstrapId = EtcdIds.Hex(EtcdIds.ClusterId(topology));
+        string? own = running.Contains(bootstrapId) ? bootstrapId : running.FirstOrDefault(id => IsBootstrappedBySubset(topology, id));
         return [.. answers.Select(a =>
             a.ClusterId is null || a.ClusterId == own ? ""
             : own is not null ? LeftoverDataMessage(topology, a, own)
-            : running.Length == 1 ? UnexpectedClusterMessage(topology, a, founded, answers)
-            : SplitClusterMessage(a, founded, answers))];
+            : running.Length == 1 ? UnexpectedClusterMessage(topology, a, bootstrapId, answers)
+            : SplitClusterMessage(a, bootstrapId, answers))];
     }
 
     /// <summary>
@@ -53,22 +54,26 @@ internal static class BootstrapIds
     }
 
     /// <summary>
-    /// Returns the health check rows with the results of <see cref="Explain(EtcdTopology, IReadOnlyList{RunningIds})"/> as their warnings.
+    /// Returns the endpoint health results, with a warning on each member whose cluster ID does not match the topology. See
+    /// <see cref="Explain(EtcdTopology, IReadOnlyList{RunningIds})"/>.
     /// </summary>
     public static IEnumerable<EtcdEndpointHealth> Explain(EtcdTopology topology, IReadOnlyList<EtcdEndpointHealth> rows)
         => Explain(topology, [.. rows.Select(row => new RunningIds(row.Member!, row.ClusterId, row.MemberId))])
             .Zip(rows, (warning, row) => row with { Warning = warning });
 
-    // All members report the same unexpected cluster ID. Either the topology has changed, or every host has data from an older cluster.
-    private static string UnexpectedClusterMessage(EtcdTopology topology, RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
+    // Builds the warning for members that all report the same cluster ID, but not the ID that the topology expects. Either the topology has
+    // changed, or every host has data from an older cluster.
+    private static string UnexpectedClusterMessage(
+        EtcdTopology topology, RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
-        // With a unique token, a matching member ID shows that this topology bootstrapped the cluster, and members were removed later.
+        // Do not warn if a member has the ID that this topology would give it and the initial-cluster-token is unique. This topology then
+        // did bootstrap the cluster, and the cluster ID differs only because members were removed later.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
         {
             return "";
         }
 
-        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology expects cluster {founded}. The cluster was "
+        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology expects cluster {bootstrapId}. The cluster was "
             + "bootstrapped with different members, peer URLs or initial-cluster-token. This is normal if members were removed or moved "
             + $"later. Otherwise, {topology.DataDirectory} contains the data of an older cluster.";
     }
@@ -78,14 +83,15 @@ internal static class BootstrapIds
         + $"\"cluster ID mismatch\". The member's {topology.DataDirectory} is left over from another cluster. Unless you need that data, "
         + "stop the member, move the directory aside and start the member again.";
 
-    // The members report several cluster IDs, and none matches the topology, so the correct cluster cannot be identified.
-    private static string SplitClusterMessage(RunningIds answer, string founded, IReadOnlyList<RunningIds> answers)
+    // Builds the warning for members that report different cluster IDs, none of which matches the topology. The warning cannot say which
+    // cluster is the correct one.
+    private static string SplitClusterMessage(RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
         IEnumerable<RunningIds> others = answers.Where(a => a.ClusterId is not null && a.ClusterId != answer.ClusterId);
         string where = string.Join(", ", others.Select(a => $"{a.Member.Name} runs in {a.ClusterId}"));
-        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but {where}, and the topology expects cluster {founded}. etcd "
-            + "logs \"cluster ID mismatch\". At least one data directory is left over from another cluster. Find out which cluster has "
-            + "the data that you need before you move any data directory.";
+        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but {where}, and the topology expects cluster {bootstrapId}. "
+            + "etcd logs \"cluster ID mismatch\". At least one data directory is left over from another cluster. Find out which cluster "
+            + "has the data that you need before you move any data directory.";
     }
 
     private static bool IsBootstrappedBySubset(EtcdTopology topology, string clusterId)

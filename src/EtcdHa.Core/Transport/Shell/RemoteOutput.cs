@@ -5,8 +5,8 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <param name="Output">The script's raw standard output.</param>
 internal sealed record RemoteOutput(string Host, string Step, int ExitCode, ReadOnlyMemory<byte> Output, ReadOnlyMemory<byte> ErrorOutput)
 {
-    // The exit status of a script that installs files, if a temporary directory and the directory that the script prints are on different
-    // file systems.
+    // The exit code of a script that cannot rename a file into place, because its temporary directory and the destination directory are on
+    // different file systems. The script prints the destination directory.
     private const int OtherFileSystem = 75;
 
     /// <summary>Standard output as text, decoded by <see cref="RemoteText.Decode"/>.</summary>
@@ -32,11 +32,11 @@ internal sealed record RemoteOutput(string Host, string Step, int ExitCode, Read
     public void ThrowIfNotWritten()
     {
         // Scripts run with LC_ALL=C, so error messages are in English.
-        bool Said(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
+        bool ErrorContains(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
         EtcdError? id = ExitCode == 0 ? null
             : ExitCode == OtherFileSystem ? EtcdError.HostFileSystemMismatch
-            : Said("No space left on device") || Said("Disk quota exceeded") ? EtcdError.HostDiskFull
-            : Said("Read-only file system") ? EtcdError.HostFileSystemReadOnly
+            : ErrorContains("No space left on device") || ErrorContains("Disk quota exceeded") ? EtcdError.HostDiskFull
+            : ErrorContains("Read-only file system") ? EtcdError.HostFileSystemReadOnly
             : null;
         if (id is not null)
         {

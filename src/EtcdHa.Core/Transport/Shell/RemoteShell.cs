@@ -6,8 +6,8 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <summary>Runs scripts on a host as the login user or as root, regardless of the login shell and of any text that it prints.</summary>
 /// <param name="transport">The open connection. This class does not dispose of it.</param>
 /// <param name="sudo">How scripts become root; null to use <c>sudo -n</c> unless the login user is root.</param>
-/// <param name="markerSource">Creates the marker of a script run: letters and digits that cannot occur in output by chance. Null uses 128
-/// random bits.</param>
+/// <param name="markerSource">Creates a marker: a unique word of letters and digits that identifies one script's process and delimits its
+/// output. Null uses 128 random bits.</param>
 internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSudo? sudo = null, Func<string>? markerSource = null)
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(700);
@@ -22,7 +22,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     public string Host => host;
 
     /// <summary>
-    /// The markers of scripts that may still be running on the host, because the connection was lost before they finished.
+    /// The markers (unique words in the process arguments) of scripts that may still be running on the host, because the connection was
+    /// lost before they finished.
     /// </summary>
     internal IReadOnlyCollection<string> OrphanedMarkers => _lost;
 
@@ -45,11 +46,11 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(script.Timeout);
 
-        // Send the stop script immediately, while the transport is still abandoning the command, so that both finish within the 2 seconds
-        // allowed for Ctrl+C.
+        // On cancellation or timeout, signal the remote script at once, without waiting for the SSH channel to close. Both actions must
+        // finish within the 2 seconds allowed for Ctrl+C.
         Lazy<Task> stop = new(
             () => StopAsync(markers, script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
-        using CancellationTokenRegistration reported = timeout.Token.Register(() => _ = stop.Value);
+        using CancellationTokenRegistration stopOnTimeout = timeout.Token.Register(() => _ = stop.Value);
         try
         {
             (RootShell? shell, SshExecResult result) = takesTurn
@@ -57,7 +58,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
                 : (null, await ExecuteAsync(script, script.AsRoot, marker, timeout.Token));
 
             // Do not reuse a shell that is being stopped, because the stop signal would also kill the next script.
-            if (shell is { WasLate: false } && reported.Unregister() && !timeout.IsCancellationRequested)
+            if (shell is { WasLate: false } && stopOnTimeout.Unregister() && !timeout.IsCancellationRequested)
             {
                 _idle.Push(shell);
             }
@@ -79,7 +80,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
     }
 
-    /// <summary>Ends the idle root shells.</summary>
+    /// <summary>Closes the root shells that were kept open on the host for reuse.</summary>
     public void Close()
     {
         while (_idle.TryPop(out RootShell? shell))
@@ -101,11 +102,13 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     // the password.
     private bool SharesShells => transport.SupportsDialogue && !_sudo.SendsPassword && _lateShells < 2;
 
-    // Do not send an unverified sudo password a second time.
+    // Stopping a script that runs as root needs sudo, which sends the password again. Allow this only if sudo needs no password or has
+    // already accepted it, so that a wrong password is not sent twice.
     private bool CanStopAsRoot => !_sudo.SendsPassword || _sudo.IsVerified;
 
-    // Signals the scripts on the host to stop, if the connection still works. The wait is limited to fit the 2 seconds allowed for Ctrl+C.
-    // The request is not cancelled after that, so a host that checks the sudo password slowly still stops the scripts.
+    // Sends a stop signal to the scripts on the host, if the connection still works. This method waits only briefly, because Ctrl+C must
+    // return within 2 seconds. The request continues in the background, so the scripts are stopped even if sudo is slow to check the
+    // password.
     private async Task StopAsync(string[] markers, bool asRoot, string then)
     {
         string stop = RemoteShellProtocol.StopScript(markers);
@@ -135,7 +138,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         }
         finally
         {
-            // Inputs may be private keys.
+            // Clear the buffer, because the script's inputs may be private keys.
             Array.Clear(lines);
             Array.Clear(password ?? []);
         }
@@ -180,13 +183,14 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
             return new EtcdSudoException(EtcdError.SudoDisabled, host) { Subject = host };
         }
 
-        string said = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
+        string errorText = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
         string? missing = result.ExitStatus == RemoteShellProtocol.UnsupportedShell ? "sh with a built-in printf"
-            : said.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal) ? "a /proc in which root may open a user's files"
-            : said.Contains("base64: ", StringComparison.Ordinal) ? "base64"
+            : errorText.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal)
+                ? "a /proc file system in which root can open the files of a user's process"
+            : errorText.Contains("base64: ", StringComparison.Ordinal) ? "base64"
             : null;
         return missing is not null ? new EtcdHostException(EtcdError.RemoteToolNotFound, host, missing) { Subject = host }
-            : new EtcdHostException(EtcdError.RemoteShellUnavailable, host, script.Step, Ending(result), said) { Subject = host };
+            : new EtcdHostException(EtcdError.RemoteShellUnavailable, host, script.Step, Ending(result), errorText) { Subject = host };
     }
 
     private static string Ending(SshExecResult result) => result.ExitSignal ?? "exit status " + result.ExitStatus;

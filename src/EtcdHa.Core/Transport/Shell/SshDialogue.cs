@@ -12,13 +12,13 @@ internal sealed class SshDialogue
     private Turn _turn = new([]);
     private bool _isEnded;
 
-    /// <summary>Creates a dialogue with a single turn. The command's input is closed after that turn.</summary>
+    /// <summary>Creates a dialogue that sends the given input once, and then closes the command's input.</summary>
     public static SshDialogue Of(ReadOnlyMemory<byte> input) => new() { _question = input, _isEnded = true };
 
-    /// <summary>Starts a turn by sending input to the command. Discards the output of earlier turns.</summary>
-    /// <param name="lastWord">The terminator. The response is complete when both output streams have printed it.</param>
-    /// <returns>A task that completes when the response is complete, and never if the command exits first. Null if the input is already
-    /// closed, in which case nothing was sent.</returns>
+    /// <summary>Writes the next request to the remote command's standard input. Discards the output of earlier requests.</summary>
+    /// <param name="lastWord">The end marker. The response is complete when the marker has appeared on both stdout and stderr.</param>
+    /// <returns>A task that completes when the response is complete. The task never completes if the command exits first. The result is
+    /// null, and nothing is sent, if the standard input is already closed.</returns>
     public Task? Send(ReadOnlyMemory<byte> question, byte[] lastWord)
     {
         lock (_lock)
@@ -59,7 +59,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <returns>The number of bytes received on that stream in this turn.</returns>
+    /// <returns>The number of bytes received on the output or error stream since the last request.</returns>
     public int Receive(ReadOnlySpan<byte> bytes, bool isError)
     {
         lock (_lock)
@@ -68,7 +68,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>Returns the output of the current turn, with the given exit status or signal.</summary>
+    /// <summary>Returns the output received since the last request, with the given exit status or signal.</summary>
     public SshExecResult Result(int? exitStatus, string? exitSignal)
     {
         lock (_lock)
@@ -81,16 +81,16 @@ internal sealed class SshDialogue
     {
         public ResponseBuffer Output { get; } = new(lastWord);
         public ResponseBuffer ErrorOutput { get; } = new(lastWord);
-        public Task Answered => Task.WhenAll(Output.Whole, ErrorOutput.Whole);
+        public Task Answered => Task.WhenAll(Output.Completed, ErrorOutput.Completed);
     }
 
     private sealed class ResponseBuffer(byte[] lastWord)
     {
         private readonly ArrayBufferWriter<byte> _bytes = new();
-        private readonly TaskCompletionSource _whole = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public ReadOnlyMemory<byte> Bytes => _bytes.WrittenMemory;
-        public Task Whole => _whole.Task;
+        public Task Completed => _completed.Task;
 
         public int Add(ReadOnlySpan<byte> bytes)
         {
@@ -98,7 +98,7 @@ internal sealed class SshDialogue
             _bytes.Write(bytes);
             if (_bytes.WrittenSpan[unsearched..].IndexOf(lastWord) >= 0)
             {
-                _whole.TrySetResult();
+                _completed.TrySetResult();
             }
 
             return _bytes.WrittenCount;

@@ -16,11 +16,11 @@ namespace EtcdHa.Commands;
 /// <para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount
 /// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so download them regularly with
 /// Copy-EtcdBackup.</para>
-/// <para>Each host that was changed takes its first backup immediately, so that you see problems right away.</para>
+/// <para>Each host that was changed takes its first backup immediately, so that you see problems at once.</para>
 /// <para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and
 /// Compare-EtcdCluster and Get-EtcdCluster check it. Without parameters, the command applies the recorded schedule.</para>
-/// <para>The result is one EtcdOperation. Its Details are one EtcdBackupSchedule.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the
+/// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
@@ -38,8 +38,8 @@ namespace EtcdHa.Commands;
 public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
 {
     /// <summary>
-    /// The time between backups, such as 1h or 6h. The timers of the hosts are staggered within the interval, and each can be delayed by up
-    /// to one twelfth of it.
+    /// The time between backups, such as 1h or 6h. The hosts' timers fire at different times within the interval. Each timer also has a
+    /// random delay of up to one twelfth of the interval.
     /// </summary>
     [Parameter, DurationTransformation, ArgumentCompleter(typeof(BackupIntervalCompleter))]
     [PSDefaultValue(Help = "from the topology, or 6h")]
@@ -67,7 +67,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
         };
         if (schedule != context.Topology.BackupSchedule && members.Count < context.Topology.Members.Count)
         {
-            // One schedule applies to all hosts.
+            // All hosts share one schedule, so the schedule cannot be changed for only some members.
             throw new EtcdTopologyException(
                 EtcdError.AllMembersRequired, string.Join(", ", members), context.Topology, MyInvocation.MyCommand.Name)
             {

@@ -41,7 +41,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
     [TopologyTransformation]
     public EtcdTopology? Topology { get; set; }
 
-    /// <summary>Replaces a different CA in the staging folder.</summary>
+    /// <summary>Replaces the CA in the staging folder if that CA differs from the one that you import.</summary>
     [Parameter]
     public SwitchParameter ReplaceCa { get; set; }
 
@@ -53,7 +53,7 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
             string staging = FilePaths.New(this, StagingPath ?? MemberCommand.DefaultStagingOf(Topology));
             string certificate = FilePaths.New(this, CertificatePath);
 
-            // An earlier step sends one result per member, but a staging folder has only one CA.
+            // The previous cmdlet in the pipeline may send one object per member. Import the CA only once per staging folder.
             if (_seen.Add(staging) && ShouldProcess(staging, $"Import the certificate authority {certificate}"))
             {
                 EtcdCertificateAuthority ca = new StagingFolder(staging).Ca.Import(

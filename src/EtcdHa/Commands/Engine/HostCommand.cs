@@ -27,7 +27,7 @@ public abstract class HostCommand : SshCommand
         ISshConnector connector = Connector(pipeline);
         int succeeded = 0;
         Dictionary<(EtcdTopology, string), Lazy<Task<ClusterWork?>>> guarded = members.GroupBy(w => (w.Topology, w.StagingPath))
-            .ToDictionary(group => group.Key, group => new Lazy<Task<ClusterWork?>>(() => PassGuardAsync([.. group])));
+            .ToDictionary(group => group.Key, group => new Lazy<Task<ClusterWork?>>(() => CheckGuardAsync([.. group])));
         await HostFanOut.RunAsync(
             pipeline,
             Activity,
@@ -73,8 +73,9 @@ public abstract class HostCommand : SshCommand
             pipeline.WriteObject(verdict);
         }
 
-        // The guard runs once for each cluster, before the first connection to one of its hosts. Returns null if the guard refuses.
-        async Task<ClusterWork?> PassGuardAsync(MemberWork[] works)
+        // Runs the safety checks of ClusterGuard once per cluster, before the first connection to one of its hosts. Returns null if the
+        // checks refuse the command.
+        async Task<ClusterWork?> CheckGuardAsync(MemberWork[] works)
         {
             await using var cluster = new ClusterWork(
                 works[0].Topology, [.. works.Select(w => w.Member)], works[0].StagingPath, ThrottleLimit, Activity, pipeline, connector,
@@ -89,7 +90,9 @@ public abstract class HostCommand : SshCommand
         }
     }
 
-    /// <summary>Prepares or refuses the work on a host before the connection is opened. Runs on the thread pool.</summary>
+    /// <summary>
+    /// Lets a cmdlet prepare for one host before the SSH connection is opened. Throw to refuse the host. Runs on the thread pool.
+    /// </summary>
     private protected virtual void Prepare(MemberWork work)
     {
     }
@@ -97,6 +100,6 @@ public abstract class HostCommand : SshCommand
     /// <summary>Processes one host. Runs on the thread pool.</summary>
     private protected abstract Task RunAsync(MemberWork work, HostSession session, HostOutput output, CancellationToken cancellationToken);
 
-    /// <summary>Returns the object to write after all hosts, or null.</summary>
+    /// <summary>Returns an object to write to the pipeline after all hosts have been processed, or null to write nothing.</summary>
     private protected virtual object? FinalResult(int failedHosts) => null;
 }

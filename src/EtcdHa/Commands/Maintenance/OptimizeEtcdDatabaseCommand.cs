@@ -18,8 +18,8 @@ namespace EtcdHa.Commands;
 /// <para>The kubelet restarts an etcd that does not respond for 80 seconds. The cmdlet estimates the duration from the speed of the first
 /// member, and refuses a member that would take more than 60 seconds. In that case, use -Offline, which stops etcd, defragments it with the
 /// tool in its image, and starts it again.</para>
-/// <para>The result is one EtcdOperation. Its Details are an EtcdDefragmentation for each member.
-/// A failed run is a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member. If the
+/// operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_DatabaseFullDefrag.</para>
 /// </remarks>
 /// <example>
@@ -49,7 +49,8 @@ public sealed class OptimizeEtcdDatabaseCommand : ProcedureCommand
     public SwitchParameter Offline { get; set; }
 
     /// <summary>
-    /// The pause between members, which lets delayed clients catch up. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// The pause after defragmenting one member and before the next. It lets clients that were delayed catch up. Specify a duration such as
+    /// 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(0, 3600)]
     public TimeSpan Pause { get; set; } = TimeSpan.FromSeconds(30);

@@ -21,8 +21,8 @@ namespace EtcdHa.Commands;
 /// image and the sandbox image.</para>
 /// <para>The resource checks cover the client, peer and metrics ports, free disk space and inodes, disk write latency, and write access for
 /// root. The cmdlet also reports existing data (by member ID and cluster ID), certificates, and files in the manifest folder.</para>
-/// <para>Each host connects to the client port and peer port of every other host. If a host has no manifest and nothing listens on a port,
-/// systemd-socket-activate listens during the check, for at most 45 seconds.</para>
+/// <para>Each host tests its connection to the client port and peer port of every other host. If a host has no manifest and nothing listens
+/// on such a port, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds.</para>
 /// <para>The write tests create and remove directories named .etcdha.*, but never in the manifest folder. Nothing is pulled, installed or
 /// configured.</para>
 /// <para>The hosts of one cluster are always checked together, even if they exceed -ThrottleLimit.</para>
@@ -57,8 +57,8 @@ public sealed class TestEtcdHostCommand : SshCommand
     public EtcdManifestGenerator Generator { get; set; } = EtcdManifestGenerator.Native;
 
     /// <summary>
-    /// Specifies how the installation will handle data that an earlier member left on a host. Data that will be moved aside or adopted is
-    /// not an error.
+    /// Specifies how you will let Install-EtcdCluster handle etcd data that an earlier member left on a host. With MoveAside or Adopt, data
+    /// that the installation will move aside or adopt is not reported as an error.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }

@@ -57,8 +57,8 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     {
         this.Attempt(StagingPath, () =>
         {
-            // Remove only at the end: an earlier step sends one result per member, and might still be reading the folder for the next
-            // member.
+            // Only collect the path here, and remove the files in EndProcessing. The previous cmdlet in the pipeline may still be reading
+            // the folder for its next member.
             string path = FilePaths.New(this, StagingPath);
             if (!_folders.Exists(f => f.Path == path))
             {
@@ -77,7 +77,8 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
         {
             this.Attempt(given, () =>
             {
-                // A missing path is an error. Otherwise the user would think that keys were removed while they still exist elsewhere.
+                // Fail if the staging folder does not exist. Otherwise, after a wrong path, the user would think that the private keys were
+                // removed.
                 FilePaths.Existing(this, given, literal: true);
                 if (ShouldProcess(path, effect))
                 {

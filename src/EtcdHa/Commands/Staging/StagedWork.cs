@@ -3,12 +3,12 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Initializes the staging folder for a step that can be the first to use it.</summary>
+/// <summary>Initializes the staging folder, for cmdlets that can run before the folder exists.</summary>
 internal static class StagedWork
 {
     /// <summary>
-    /// Assigns a token to each cluster's topology and saves the topology in its staging folder, just before it returns that cluster's
-    /// members.
+    /// Enumerates the members, grouped by cluster. For each cluster, this method first makes sure that the topology has an
+    /// initial-cluster-token, and saves the topology in the staging folder.
     /// </summary>
     /// <returns>The members, cluster by cluster, with the topology that has the token.</returns>
     public static IEnumerable<MemberWork> Begin(IReadOnlyList<MemberWork> members, CancellationToken cancellationToken)

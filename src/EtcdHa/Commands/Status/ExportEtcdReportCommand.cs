@@ -37,8 +37,8 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Find certificates that expire in the next 90 days</summary>
-/// <code>$file = Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru; (Get-Content $file
-/// -Raw | ConvertFrom-Json).certificates | Where-Object notAfter -LT (Get-Date).AddDays(90)</code>
+/// <code>$file = Get-EtcdMemberIdentity -StagingPath ./etcd-staging | Export-EtcdReport -Path ./report.json -Force -PassThru;
+/// (Get-Content $file -Raw | ConvertFrom-Json).certificates | Where-Object notAfter -LT (Get-Date).AddDays(90)</code>
 /// <para>Reads the JSON report and filters its certificates.</para>
 /// </example>
 [Cmdlet(VerbsData.Export, "EtcdReport", SupportsShouldProcess = true,
@@ -108,7 +108,10 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
-    /// <summary>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then has its plan and steps.</summary>
+    /// <summary>
+    /// The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then includes the plan and the steps of that
+    /// operation.
+    /// </summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfRun), ValidateNotNull]
     public EtcdOperation? Run { get; set; }
 
@@ -168,13 +171,16 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         ClusterReport report = await reporter.MakeAsync(
             request,
             run,
-            credentials is null ? null : token => probe.CheckAllAsync(cluster.Topology, new EtcdAccess(credentials, ResponseTimeout), token),
+            credentials is null
+                ? null
+                : token => probe.CheckAllAsync(cluster.Topology, new EtcdAccess(credentials, ResponseTimeout), token),
             problem,
             Origin,
             cancellationToken);
         files.Write(report, withSchema: !NoSchema);
 
-        // After the error of an unreachable host, the operator could otherwise assume that the export failed.
+        // If the report lists problems, tell the user that it was still written. After an error about an unreachable host, the user could
+        // otherwise assume that the export failed.
         if (report.Summary.Findings.Count(finding => finding.Severity == ReportSeverity.Problem) is > 0 and int problems)
         {
             cluster.Pipeline.WriteWarning(
@@ -191,7 +197,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         }
     }
 
-    // Without a client certificate the rest of the report is still worth having.
+    // Returns the client certificate for the health check, or null if there is none. Without one, the report has no health check.
     private EtcdClientCredentials? Credentials(ClusterWork cluster, out string? problem)
     {
         problem = null;

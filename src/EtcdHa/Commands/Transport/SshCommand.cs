@@ -58,11 +58,13 @@ public abstract class SshCommand : MemberCommand
     {
     }
 
-    /// <summary>What the cmdlet does to the hosts of the chosen members; null for a cmdlet that does not change them. A cmdlet that
-    /// returns a request passes the cluster guard before its own work starts.</summary>
+    /// <summary>
+    /// Describes the change that the cmdlet makes to the selected members' hosts; null if it changes nothing. If a change is returned,
+    /// <see cref="Core.Engine.ClusterGuard"/> checks it before the cmdlet starts its work.
+    /// </summary>
     private protected virtual ChangeRequest? ChangeOf(IReadOnlyList<EtcdMember> members) => null;
 
-    /// <summary>Passes the cluster guard, if the cmdlet changes hosts.</summary>
+    /// <summary>Runs the safety checks of <see cref="Core.Engine.ClusterGuard"/> if the cmdlet changes hosts.</summary>
     private protected virtual Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => ChangeOf(cluster.Members) is { } request
             ? cluster.GuardAsync(request, IsDryRun ? null : ThisRun, cancellationToken)
@@ -72,7 +74,8 @@ public abstract class SshCommand : MemberCommand
     /// Returns a connector that opens connections or reuses those of an earlier cmdlet in the pipeline. Use one connector per command, so
     /// that the user is prompted for each passphrase only once.
     /// </summary>
-    private protected ISshConnector Connector(IPipeline pipeline) => _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
+    private protected ISshConnector Connector(IPipeline pipeline)
+        => _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
 
     /// <summary>Returns the verbose message that says whether a connection is opened or reused.</summary>
     private protected string ConnectionMessage(ResolvedSshTarget target) =>

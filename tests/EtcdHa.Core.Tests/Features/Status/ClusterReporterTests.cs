@@ -27,7 +27,7 @@ public sealed class ClusterReporterTests
         Assert.Equal(before, cluster.Host.Snapshot());
         Assert.Empty(cluster.Failures);
         Assert.DoesNotContain(report.Summary.Findings, f => f.Member is not null);
-        Assert.All(report.Files, f => Assert.True(f.Right, $"{f.Path}: {string.Join("; ", f.Findings)}"));
+        Assert.All(report.Files, f => Assert.True(f.Valid, $"{f.Path}: {string.Join("; ", f.Findings)}"));
         Assert.Equal((0, null), (report.Summary.PendingChanges, report.Summary.PendingProblem));
         Assert.Equal(
             ["etcd/ca", "etcd/server", "etcd/peer", "etcd/healthcheck-client", "apiserver-etcd-client"], report.Certificates.Select(c => c.Name));
@@ -72,7 +72,7 @@ public sealed class ClusterReporterTests
 
         Assert.Equal(["content differs"], Row(report, MemberSteps.ManifestPath).Findings);
         Assert.Equal(["content differs; mode 0600, desired 0644"], Row(report, DropIn).Findings);
-        Assert.False(Row(report, MemberSteps.KubeletUnit).Right);
+        Assert.False(Row(report, MemberSteps.KubeletUnit).Valid);
         Assert.Equal(3, report.Summary.PendingChanges);
         Assert.Equal(3, report.Plan!.Steps.Count);
         Assert.Contains(report.Summary.Findings, f => f is { Member: "infra0", Text: "the kubelet is failed (failed)" });
@@ -87,7 +87,7 @@ public sealed class ClusterReporterTests
 
         ClusterReport report = await ReportAsync(cluster);
 
-        Assert.All(report.Files, f => Assert.True(f.Right, $"{f.Path}: {string.Join("; ", f.Findings)}"));
+        Assert.All(report.Files, f => Assert.True(f.Valid, $"{f.Path}: {string.Join("; ", f.Findings)}"));
         Assert.Null(report.Summary.PendingChanges);
         Assert.Contains("no certificates", report.Summary.PendingProblem, StringComparison.Ordinal);
     }

@@ -176,7 +176,7 @@ internal static class SampleReport
     {
         Member = member.Name,
         Path = path,
-        Right = findings.Length == 0,
+        Valid = findings.Length == 0,
         Findings = findings,
         Owner = "root:root",
         Mode = mode,

@@ -17,5 +17,5 @@ internal static class FilesSection
         Text(file.Owner),
         Text(file.Mode),
         Hash(file.Sha256),
-        file.Right ? State(Tone.Good, "valid") : Lines(State(Tone.Bad, "invalid"), Small(string.Join("; ", file.Findings))));
+        file.Valid ? State(Tone.Good, "valid") : Lines(State(Tone.Bad, "invalid"), Small(string.Join("; ", file.Findings))));
 }

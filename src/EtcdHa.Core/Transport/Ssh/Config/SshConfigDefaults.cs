@@ -97,7 +97,9 @@ internal sealed class SshConfigDefaults(SshConfig config)
         return new SshConfigDefaults(found);
     }
 
-    /// <summary>Sets the final user name and port for token expansion. Call this method before reading any path or jump host.</summary>
+    /// <summary>
+    /// Sets the user name and port that replace the ssh_config tokens %r and %p. Call this method before reading any path or jump host.
+    /// </summary>
     public void Complete(string userName, int port) => (_userName, _port) = (userName, port);
 
     /// <param name="keyword">UserKnownHostsFile, GlobalKnownHostsFile or RevokedHostKeys.</param>
@@ -118,7 +120,7 @@ internal sealed class SshConfigDefaults(SshConfig config)
     private IEnumerable<string> Files(IReadOnlyList<SshConfigValue> values) =>
         values.Where(value => !value.IsNone).Select(value => File(value.Text, value)).Distinct();
 
-    // ssh resolves a relative path in its working directory, which is not PowerShell's location.
+    // Rejects a relative path, because ssh would resolve it in the process's working directory, which is not PowerShell's location.
     private string File(string text, SshConfigValue value)
     {
         string path = config.ExpandPath(text, value, _userName, _port);

@@ -17,8 +17,8 @@ internal sealed class RetryingSshConnector(
     public static readonly TimeSpan MaximumPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
-    // sshd blocks an address for at least 15 seconds (PerSourcePenalties, min), and usually a little longer. Even if jitter halves these
-    // delays, their sum is longer than that.
+    // The retry delays for a blocked client address. Even if jitter halves them, their sum exceeds the time for which sshd usually blocks
+    // an address: a little over 15 seconds (PerSourcePenalties, min).
     private static readonly TimeSpan[] RateLimitDelays = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(20)];
 
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
@@ -31,12 +31,14 @@ internal sealed class RetryingSshConnector(
             {
                 return await connector.ConnectAsync(target, cancellationToken);
             }
-            catch (EtcdSshException e) when (e.Id == EtcdError.SshConnectionClosed && subject.Equals(e.Subject) && attempt < MaximumAttempts)
+            catch (EtcdSshException e)
+                when (e.Id == EtcdError.SshConnectionClosed && subject.Equals(e.Subject) && attempt < MaximumAttempts)
             {
-                // The filter excludes errors from a jump host, because the connection to the jump host has already been retried.
+                // Only errors from the target host are retried here. A failed connection to a jump host has already been retried.
                 await (wait ?? Task.Delay)(Pause(attempt), cancellationToken);
             }
-            catch (EtcdSshException e) when (e.Id == EtcdError.SshRateLimited && subject.Equals(e.Subject) && shutOut < RateLimitDelays.Length)
+            catch (EtcdSshException e)
+                when (e.Id == EtcdError.SshRateLimited && subject.Equals(e.Subject) && shutOut < RateLimitDelays.Length)
             {
                 TimeSpan pause = WithJitter(RateLimitDelays[shutOut++]);
                 log?.Warning($"{e.Message} Trying again in {pause.TotalSeconds:0} seconds.");

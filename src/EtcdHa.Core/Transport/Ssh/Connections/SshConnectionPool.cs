@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Transport.Ssh.Connections;
 /// <param name="keepsIdle">Whether an unused connection stays open for later requests.</param>
 internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
 {
-    // A cancelled command may take 1.5 s to stop, and the total must stay under the 2 seconds allowed for Ctrl+C. A responsive host closes
-    // in milliseconds.
+    // How long to wait for connections to close. Ctrl+C must finish within 2 seconds, and stopping a remote command may already take 1.5 s.
+    // A responsive host closes in milliseconds.
     private static readonly TimeSpan CloseTime = TimeSpan.FromMilliseconds(300);
 
     private readonly object _lock = new();
@@ -83,7 +83,7 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             ObjectDisposedException.ThrowIf(_closing.IsCancellationRequested, this);
             Shared? found = Find(target);
 
-            // Task.Run keeps the reading of key files and known_hosts outside the lock.
+            // Connect inside Task.Run, so that key files and known_hosts are not read while the connection pool's lock is held.
             Shared connection = found
                 ?? new(target, Task.Run(() => connector.ConnectAsync(target, _closing.Token), CancellationToken.None));
             if (found is null)

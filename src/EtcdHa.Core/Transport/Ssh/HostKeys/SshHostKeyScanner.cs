@@ -33,12 +33,12 @@ internal static class SshHostKeyScanner
         SortedDictionary<int, SshHostKey> keys = [];
         bool isVerified = true;
 
-        // A host presents one key per connection, and sshd penalizes clients that disconnect without logging in (sshd_config(5),
-        // PerSourcePenalties). To minimize connections, each connection offers all key types that are still missing. The first also
-        // requests a certificate, which contains a key too.
+        // Use as few connections as possible, because sshd penalizes clients that disconnect without logging in (sshd_config(5),
+        // PerSourcePenalties). A host presents only one key per connection, so each connection asks for any key type that is still missing.
+        // The first connection also asks for a host certificate, which contains a key too.
         while (keys.Count < Kinds.Length)
         {
-            bool asksForCertificate = keys.Count == 0 && isVerified;
+            bool requestsCertificate = keys.Count == 0 && isVerified;
             string[] missing = [.. Kinds.Where((_, kind) => !keys.ContainsKey(kind)).SelectMany(names => names)];
             try
             {
@@ -52,7 +52,7 @@ internal static class SshHostKeyScanner
             {
                 break;
             }
-            catch (EtcdSshException) when (asksForCertificate && check.Presented is not null)
+            catch (EtcdSshException) when (requestsCertificate && check.Presented is not null)
             {
                 isVerified = false;
             }
@@ -60,7 +60,7 @@ internal static class SshHostKeyScanner
             void Offer(ConnectionInfo connection)
             {
                 SshAlgorithms.OfferHostKeys(connection, missing);
-                if (asksForCertificate)
+                if (requestsCertificate)
                 {
                     HostCertificateOffer.Add(connection, target, check.IsAcceptable);
                 }
@@ -75,7 +75,8 @@ internal static class SshHostKeyScanner
     {
         HostKeyVerdict verdict = knownHosts.Check(target.KnownHostsName, key);
 
-        // A key of an unlisted type is reported as Unknown rather than Changed, even if known_hosts lists a key of another type.
+        // Report a key as Changed only if known_hosts lists a different key of the same type for the host. Otherwise report the key as
+        // Unknown.
         bool concernsKey = verdict.Entry is { } entry && entry.Key.Type == key.Type;
         EtcdSshHostKeyStatus status = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned && verdict.Status != HostKeyStatus.Revoked
             ? key.Fingerprint == target.HostKeyFingerprint ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Unknown
@@ -160,7 +161,7 @@ internal static class SshHostKeyScanner
                 throw await SshErrors.ConnectingAsync(e, target, null, null, connection, jumps, cancellationToken);
             }
 
-            // The connection failed as intended, after the key and its signature were received.
+            // Ignore the connection error. The scan aborts the connection on purpose once it has the host key and its signature.
         }
 
         SshHostKey? key = presented.Task.IsCompleted ? await presented.Task : null;

@@ -104,8 +104,8 @@ internal sealed class SshDirectChannel : Stream
     }
 
     /// <summary>
-    /// Writes data, and blocks while the host's window is full. Data is discarded after the host has closed the channel; only a read
-    /// detects the close.
+    /// Writes data, and blocks while the SSH channel's flow-control window is full. If the host has closed the channel, the data is
+    /// discarded without an error. Only a read reports that the channel is closed.
     /// </summary>
     public override void Write(byte[] buffer, int offset, int count)
     {
@@ -291,7 +291,7 @@ internal sealed class SshDirectChannel : Stream
         Send(new ChannelWindowAdjustMessage(_peer, (uint)bytes));
     }
 
-    private int TakeWindow(int desired)
+    private int TakeWindow(int requested)
     {
         lock (_lock)
         {
@@ -300,7 +300,7 @@ internal sealed class SshDirectChannel : Stream
                 Monitor.Wait(_lock);
             }
 
-            int size = _isOver ? 0 : (int)Math.Min(Math.Min(desired, _peerPacket), _peerWindow);
+            int size = _isOver ? 0 : (int)Math.Min(Math.Min(requested, _peerPacket), _peerWindow);
             _peerWindow -= size;
             return size;
         }

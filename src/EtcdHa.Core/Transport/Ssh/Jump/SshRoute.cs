@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Transport.Ssh.Jump;
 /// </summary>
 internal sealed class SshRoute : IAsyncDisposable
 {
-    // After one side closes, the remaining bytes get this long to be sent.
+    // How long to keep sending the remaining bytes after one side of the connection closes.
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
     private readonly ISshTransport _hop;
@@ -31,8 +31,8 @@ internal sealed class SshRoute : IAsyncDisposable
     public static ConnectionInfo Connect(ResolvedSshTarget target, SshRoute? route, params AuthenticationMethod[] authentication)
     {
         (string host, int port, string user) = (target.HostName, target.Port, target.UserName);
-        ConnectionInfo connection = route?.Proxy is { } door
-            ? new(host, port, user, ProxyTypes.Http, "127.0.0.1", door.Port, LoopbackProxy.UserName, door.Password, authentication)
+        ConnectionInfo connection = route?.Proxy is { } proxy
+            ? new(host, port, user, ProxyTypes.Http, "127.0.0.1", proxy.Port, LoopbackProxy.UserName, proxy.Password, authentication)
             : new(host, port, user, authentication);
         connection.Timeout = target.ConnectTimeout;
         connection.RetryAttempts = 1;
@@ -53,7 +53,7 @@ internal sealed class SshRoute : IAsyncDisposable
     {
         using NetworkStream client = new(await Proxy.WaitForClientAsync(), ownsSocket: true);
 
-        // Send on a dedicated thread, because writing blocks while the host's window is full.
+        // Send on a dedicated thread, because a write to the SSH channel blocks while the channel's flow-control window is full.
         Task sending = Blocking.Run(() => client.CopyTo(_host));
         await Task.WhenAny(sending, ReceiveAsync());
         await sending.WaitAsync(LingerTime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// </summary>
 internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 {
-    // ssh_config(5), NumberOfPasswordPrompts.
+    // How often to prompt for a key's passphrase. This is the default of NumberOfPasswordPrompts in ssh_config(5).
     private const int MaximumPrompts = 3;
 
     private readonly ConcurrentDictionary<(string Path, SecureString? Passphrase), Entry> _entries = new();
@@ -27,7 +27,8 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
         }, cancellationToken);
 
     /// <summary>Prompts for a passphrase and decrypts an identity file. Later callers get the first caller's result.</summary>
-    /// <returns>The file, either ready to sign or with the problem <c>SshPassphraseIncorrect</c> or <c>SshIdentityFileEncrypted</c>.</returns>
+    /// <returns>The file, either ready to sign or with the problem <c>SshPassphraseIncorrect</c> or
+    /// <c>SshIdentityFileEncrypted</c>.</returns>
     public Task<SshIdentityFile> UnlockAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
         UseAsync(path, passphrase, file => file is { CanSign: false, Problem: null }
             ? PromptAsync(file, cancellationToken)

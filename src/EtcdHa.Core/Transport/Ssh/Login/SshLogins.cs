@@ -5,12 +5,14 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>Prepares the login attempts for one host. A new attempt is prepared whenever a key turns out to be unable to sign.</summary>
+/// <summary>
+/// Prepares the SSH login attempts for one host. If a private key cannot sign the login request, another attempt is prepared.
+/// </summary>
 internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshConnectionLog log)
 {
     private readonly List<EtcdSshAuthenticationException> _failed = [];
     private readonly HashSet<string> _unable = [];
-    private readonly HashSet<string> _told = [];
+    private readonly HashSet<string> _warned = [];
     private IReadOnlyList<SshAgentIdentity>? _held;
     private SshAgent? _agent;
     private EtcdSshAuthenticationException? _agentProblem;
@@ -40,7 +42,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
             skipped.Add(_agentProblem);
         }
 
-        foreach (EtcdSshAuthenticationException reason in skipped.Where(reason => _told.Add(reason.Message)))
+        foreach (EtcdSshAuthenticationException reason in skipped.Where(reason => _warned.Add(reason.Message)))
         {
             log.Verbose($"{target}: skipped a credential: {reason.Message}");
         }

@@ -26,7 +26,7 @@ internal sealed class SshChannelGuard : IDisposable
     /// <exception cref="SshConnectionException">The client is not connected.</exception>
     public SshChannelGuard(SshClient client, string commandText)
     {
-        // Subscribe before creating the command, so that these handlers run before those of SSH.NET's channel.
+        // Subscribe to the session's events before creating the command, so that this class's handlers run before SSH.NET's own handlers.
         _session = SshNetInternals.SessionOf(client) ?? throw new SshConnectionException("The client is not connected.");
         _session.ChannelOpenConfirmationReceived += OnOpened;
         _session.ChannelWindowAdjustReceived += OnWindow;
@@ -57,7 +57,7 @@ internal sealed class SshChannelGuard : IDisposable
     /// <summary>Writes to the command's input. Blocks while the host's window is full. Drops the rest if the channel closes.</summary>
     public void Write(Stream input, ReadOnlyMemory<byte> data)
     {
-        // Wait for the window here, so that SSH.NET never waits for the window while the send lock is held.
+        // Wait for SSH window space here, so that SSH.NET never blocks on a full window while the send lock is held.
         while (TakeWindow(data.Length) is > 0 and int size)
         {
             Send(() => input.Write(data.Span[..size]));
@@ -88,17 +88,17 @@ internal sealed class SshChannelGuard : IDisposable
         Command.Dispose();
     }
 
-    private int TakeWindow(int desired)
+    private int TakeWindow(int requested)
     {
         const int Packet = 32 << 10;
         lock (_windowLock)
         {
-            while (desired > 0 && _window == 0 && !_isClosed)
+            while (requested > 0 && _window == 0 && !_isClosed)
             {
                 Monitor.Wait(_windowLock);
             }
 
-            int size = _isClosed ? 0 : (int)Math.Min(Math.Min(desired, Packet), _window);
+            int size = _isClosed ? 0 : (int)Math.Min(Math.Min(requested, Packet), _window);
             _window -= size;
             return size;
         }

@@ -13,15 +13,15 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// </summary>
 internal sealed class SshNetConnector : ISshConnector
 {
-    // Must fit into the 2 seconds that a cancelled command may take.
+    // How long to wait for an SSH channel to close. The wait must fit into the 2 seconds allowed for Ctrl+C.
     private static readonly TimeSpan ChannelCloseTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SshJumps _jumps;
     private readonly SshKeyRing _ring;
     private readonly SshConnectionLog _log;
 
-    /// <param name="hops">Connects to jump hosts and shares their connections. If null, this connector does so, and closes unused
-    /// connections.</param>
+    /// <param name="hops">Connects to jump hosts and shares their connections. If null, this connector connects to jump hosts itself, and
+    /// closes each such connection once it is unused.</param>
     /// <param name="prompt">Prompts for passphrases, once per key for all hosts; null if prompting is not possible.</param>
     public SshNetConnector(ISshConnector? hops = null, ISshSecretPrompt? prompt = null, SshConnectionLog? log = null)
     {
@@ -30,15 +30,16 @@ internal sealed class SshNetConnector : ISshConnector
         _log = log ?? SshConnectionLog.None;
     }
 
-    /// <summary>The clock that limits the wait for a cancelled command's channel to close.</summary>
+    /// <summary>The clock for the timeout that applies when the SSH channel of a canceled command is closed.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <remarks>
-    /// Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm, SshConnectFailed.
+    /// Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm,
+    /// SshConnectFailed.
     /// Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
     /// SshKnownHostsUnreadable, SshKnownHostsUnwritable.
-    /// Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired, SshPromptUnsupported.
-    /// If no credential is usable: SshIdentityFile…, SshPassphraseIncorrect, SshCertificate…, SshAgentUnavailable.
+    /// Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired,
+    /// SshPromptUnsupported. If no credential is usable: SshIdentityFile…, SshPassphraseIncorrect, SshCertificate…, SshAgentUnavailable.
     /// A jump host can cause the same errors, which then name the jump host, and also SshJumpForwardingRefused, SshUnreachableFromJumpHost
     /// and SshJumpChannelRefused.
     /// After a timeout or cancellation, the call returns immediately. The abandoned attempt rejects every host key and ends at its own
@@ -58,7 +59,8 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // Each iteration decrypts or excludes one key, so the loop terminates.
+                // Decrypt or exclude the key that could not sign, then retry the login. The retries end, because each one deals with
+                // another key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }
@@ -141,12 +143,15 @@ internal sealed class SshNetConnector : ISshConnector
 
         public HostKeyVerifier Verifier { get; }
 
-        /// <summary>The offered and negotiated algorithms. Unlike the client's own property, this one is readable after disposal.</summary>
+        /// <summary>
+        /// The SSH algorithms that were offered and negotiated. Unlike <c>SshClient.ConnectionInfo</c>, this property can still be read
+        /// after the client is disposed of.
+        /// </summary>
         public ConnectionInfo Connection { get; }
 
         public SshClient Client { get; }
 
-        /// <summary>Abandons a failed or unfinished attempt, and cleans up in the background.</summary>
+        /// <summary>Abandons a failed or unfinished SSH connection attempt, and releases its resources in the background.</summary>
         public void Abandon(Task connected)
         {
             Verifier.Close();

@@ -16,14 +16,14 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     /// <summary>The maximum number of concurrent commands. A host may allow fewer (sshd_config(5), MaxSessions, 10 by default).</summary>
     public const int MaximumCommands = 8;
 
-    // Retry a refused session even if no other command runs: sshd counts a session until it notices that the process has exited, which can
-    // be shortly after the result arrives.
+    // How often to retry a refused SSH session while no other command is running. A retry can succeed, because sshd may count a finished
+    // command's session for a short time after the result arrives.
     private const int MaximumRefusalsAlone = 8;
 
-    // SSH.NET numbers its channels from 0, so start high enough to avoid collisions.
+    // The first number for channels that EtcdHa opens itself. SSH.NET numbers its channels from 0, so a high number avoids collisions.
     private const uint FirstOwnChannel = 1u << 30;
 
-    // Together, these timeouts keep a cancelled command within the 2 seconds allowed for Ctrl+C.
+    // A cancelled command must end within 2 seconds of Ctrl+C. This timeout and the signal timeout below add up to less than that.
     private static readonly TimeSpan AbandonTimeout = TimeSpan.FromMilliseconds(1200);
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(2);
     private const int SignalTimeoutMilliseconds = 400;
@@ -43,7 +43,7 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     public async Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(command);
-        using CancellationTokenRegistration makeRoom = _crowded.Token.Register(dialogue.End);
+        using CancellationTokenRegistration endWhenCrowded = _crowded.Token.Register(dialogue.End);
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         try
         {
@@ -64,8 +64,8 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
                     _channels.Release();
                 }
 
-                // The host refused the session, so retry until another command ends. If no other command is running, give up after a few
-                // retries.
+                // sshd refused to open another session. Keep retrying while other commands run on this connection, because each frees a
+                // session when it ends. If no other command is running, give up after a few retries.
                 await _crowded.CancelAsync();
                 if (_channels.CurrentCount == MaximumCommands && ++alone > MaximumRefusalsAlone)
                 {
