@@ -21,7 +21,7 @@ internal static class ApiServer
         reaches $(echo "$servers" | tr , ' ') || exit 1
         mkdir -p /run/apiserver && cd /run/apiserver && echo ok > readyz
         trap 'kill $!; exit' TERM
-        openssl s_server -quiet -accept 6443 -cert /etc/kubernetes/pki/etcd/server.crt -key /etc/kubernetes/pki/etcd/server.key -WWW < /dev/null &
+        openssl s_server -quiet -accept 6443 -cert "$certificate" -key "$key" -WWW < /dev/null &
         wait
         """;
 
@@ -48,7 +48,7 @@ internal static class ApiServer
     public static string ReadyProcess(LabHost host) => host.Root("curl -ksS https://127.0.0.1:6443/readyz | grep -q ok && pgrep -x kube-apiserver");
 
     /// <summary>Starts it with some <c>--etcd-servers</c> and waits until it lives; disposing takes everything away again.</summary>
-    public static IDisposable Run(LabHost host, string servers) => host.Plant(
+    public static IDisposable Run(LabHost host, string servers, string? image = null) => host.Plant(
         $"""
         put() {"{"} cat > "$1"; chmod 755 "$1"; {"}"}
         put /usr/local/bin/kube-apiserver <<'END'
@@ -78,7 +78,7 @@ internal static class ApiServer
             - --etcd-certfile=/etc/kubernetes/pki/apiserver-etcd-client.crt
             - --etcd-keyfile=/etc/kubernetes/pki/apiserver-etcd-client.key
             - --etcd-servers={servers}
-            image: {host.Root("sed -n 's/^ *image: //p' /etc/kubernetes/manifests/etcd.yaml")}
+            image: {image ?? host.Root("sed -n 's/^ *image: //p' /etc/kubernetes/manifests/etcd.yaml")}
             name: kube-apiserver
             volumeMounts:
             - mountPath: /host

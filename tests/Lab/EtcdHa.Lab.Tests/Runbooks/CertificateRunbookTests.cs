@@ -1,0 +1,79 @@
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Runbooks;
+
+public sealed class CertificateRunbookTests(OwnClusters clusters) : RunbookTest(clusters)
+{
+    private const string Client = "apiserver-etcd-client";
+
+    private static readonly string[] Leaves = ["etcd/server", "etcd/peer", "etcd/healthcheck-client", Client];
+
+    [LabFact]
+    public void Renew_expiring_and_expired_certificates()
+    {
+        Install();
+        string[] processes = [.. Members.Select(host => host.Processes())];
+        ExpireIn(days: 7);
+        using RunbookRun runbook = Open("renew-certificates.md");
+
+        runbook.RunUntil("all certificates have expired");
+        RequireRenewed();
+        ExpireIn(days: -1);
+
+        runbook.RunToEnd();
+        RequireRenewed();
+        Assert.Equal(processes, Members.Select(host => host.Processes()));
+    }
+
+    [LabFact]
+    [Soak]
+    public void Rotate_the_CA()
+    {
+        const string Ca = Pki + "/etcd/ca.crt";
+        Install();
+        using IDisposable apiServer = StartApiServer();
+        string oldCa = Members[0].Root("cat " + Ca);
+        using RunbookRun runbook = Open("rotate-ca.md");
+
+        runbook.RunUntil("the members trust both CAs");
+        Assert.All(Members, host => Assert.Equal("2", host.Root("grep -c BEGIN " + Ca)));
+
+        runbook.RunToEnd();
+        string newCa = Assert.Single(Members.Append(ControlPlane).Select(host => host.Root("cat " + Ca)).Distinct());
+        Assert.DoesNotContain(oldCa, newCa, StringComparison.Ordinal);
+        RequireCluster(Members);
+        RequireControlPlaneAccess();
+        RequireApiServerUses(Members);
+    }
+
+    // Changes the dates of every leaf certificate: in the staging folder, on the members and on the control plane host.
+    private void ExpireIn(int days)
+    {
+        DateTimeOffset end = DateTimeOffset.UtcNow.AddDays(days);
+        foreach (LabHost host in Members)
+        {
+            foreach (string leaf in Leaves)
+            {
+                string staged = $"{Workstation.Staging}/{host.Name}/pki/{leaf}";
+                string certificate = Reissued.By(Workstation.Staging, staged, end.AddDays(-365), end);
+                File.WriteAllText(staged + ".crt", certificate);
+                host.Write($"{Pki}/{leaf}.crt", certificate);
+            }
+        }
+
+        foreach (string file in new[] { Client + ".crt", Client + ".key" })
+        {
+            ControlPlane.Write($"{Pki}/{file}", File.ReadAllText($"{Workstation.Staging}/infra0/pki/{file}"));
+        }
+    }
+
+    private void RequireRenewed()
+    {
+        Assert.All(Members, host => host.Root(string.Join('\n', Leaves.Select(IsValidFor300Days))));
+        ControlPlane.Root(IsValidFor300Days(Client));
+        RequireCluster(Members);
+        RequireControlPlaneAccess();
+
+        static string IsValidFor300Days(string leaf) => $"openssl x509 -noout -checkend {300 * 86400} -in {Pki}/{leaf}.crt";
+    }
+}

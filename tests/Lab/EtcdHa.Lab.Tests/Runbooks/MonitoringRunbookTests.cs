@@ -1,0 +1,48 @@
+using EtcdHa.Lab.Tests.Lab;
+using EtcdHa.Tests.Engine;
+
+namespace EtcdHa.Lab.Tests.Runbooks;
+
+public sealed class MonitoringRunbookTests(OwnClusters clusters) : RunbookTest(clusters)
+{
+    [LabFact]
+    public void Check_the_health_of_a_cluster()
+    {
+        Install();
+        using RunbookRun runbook = Open("check-health.md");
+
+        runbook.RunUntil("etcd on infra2 is down");
+        Assert.Contains("prod", File.ReadAllText(Workstation.Folder + "/report.html"), StringComparison.Ordinal);
+        Members[2].Root("systemctl stop kubelet; kill $(pgrep -x etcd); while pgrep -x etcd; do sleep 0.1; done");
+
+        Assert.Contains("infra2", runbook.RunToEnd(), StringComparison.Ordinal);
+    }
+
+    [LabFact]
+    public void Run_unattended_jobs()
+    {
+        Install();
+        string client = $"{Pki}/apiserver-etcd-client.crt";
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        ControlPlane.Write(client, Reissued.By(Workstation.Staging, Workstation.Staging + "/infra0/pki/apiserver-etcd-client", now.AddDays(-1), now.AddDays(6)));
+        using RunbookRun runbook = Open("unattended-jobs.md");
+
+        runbook.RunToEnd();
+
+        ControlPlane.Root($"openssl x509 -noout -checkend {300 * 86400} -in {client}");
+        Assert.Contains("etcdha_cluster_state{", File.ReadAllText(Workstation.Folder + "/metrics/etcd.prom"), StringComparison.Ordinal);
+
+        string[] units = [.. Directory.GetFiles(Workstation.Folder, "etcd-*.*").Select(file => Path.GetFileName(file))];
+        Assert.Equal(4, units.Length);
+        Array.ForEach(units, unit => Spare.Write("/root/" + unit, File.ReadAllText($"{Workstation.Folder}/{unit}")));
+        Assert.Empty(Spare.Root("cd /root; systemd-analyze verify ./etcd-*.timer ./etcd-job@renew.service 2>&1"));
+
+        // A scheduler starts a new process, which has to load the module, cannot prompt, and reports a failure by its exit code.
+        PwshResult defragmented = Pwsh.Run("-NonInteractive", "-File", Workstation.Folder + "/defrag.ps1");
+        Assert.True(defragmented.ExitCode == 0, defragmented.ToString());
+        using (Faults.WithoutSsh(ControlPlane))
+        {
+            Assert.Equal(1, Pwsh.Run("-NonInteractive", "-File", Workstation.Folder + "/renew.ps1").ExitCode);
+        }
+    }
+}

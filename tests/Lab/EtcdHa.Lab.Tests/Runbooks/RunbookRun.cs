@@ -1,0 +1,126 @@
+using System.Globalization;
+using System.Management.Automation;
+using System.Text.RegularExpressions;
+using EtcdHa.Lab.Tests.Lab;
+
+namespace EtcdHa.Lab.Tests.Runbooks;
+
+/// <summary>Runs the code blocks of a runbook in order, in one PowerShell session, and checks or records their output.</summary>
+internal sealed partial class RunbookRun(string name, Workstation workstation) : IDisposable
+{
+    private const int Width = 100;
+
+    // Sends all streams to the host, in the order and the form in which a terminal shows them.
+    private const string Terminal = """
+        $runbookErrors = [Collections.Generic.List[object]]::new()
+        . { try { . ([scriptblock]::Create($runbookCode)) } catch { $_ } } *>&1 | ForEach-Object {
+            if ($_ -is [Management.Automation.ErrorRecord]) {
+                $runbookErrors.Add($_)
+                $Host.UI.WriteLine("$($_.InvocationInfo.MyCommand): $_")
+                if ($_.ErrorDetails.RecommendedAction) { $Host.UI.WriteLine("Recommendation: $($_.ErrorDetails.RecommendedAction)") }
+            }
+            elseif ($_ -is [Management.Automation.WarningRecord]) { $Host.UI.WriteLine("WARNING: $_") }
+            elseif ($_ -is [Management.Automation.InformationRecord]) { if ($_.Tags -contains 'PSHOST') { $Host.UI.WriteLine("$_") } }
+            else { $_ }
+        } | Out-String -Stream -Width 100 | ForEach-Object { $Host.UI.WriteLine($_) }
+        """;
+
+    private static readonly bool IsRecording = Environment.GetEnvironmentVariable("ETCDHA_RECORD_RUNBOOKS") == "1";
+
+    private readonly IReadOnlyList<RunbookItem> _items = new RunbookPage(name).Items();
+    private readonly Dictionary<int, string> _outputs = [];
+    private int _next;
+
+    /// <summary>Runs the blocks up to the next lab step, which must be the specified one. The caller then performs the step.</summary>
+    /// <param name="step">The name of the step; null for the end of the runbook.</param>
+    /// <returns>The complete output of these blocks.</returns>
+    public string RunUntil(string? step)
+    {
+        string printed = "";
+        for (; _next < _items.Count && !_items[_next].IsStep; _next++)
+        {
+            RunbookItem block = _items[_next];
+            if (block.Argument("file") is { } file)
+            {
+                File.WriteAllText(Path.Combine(workstation.Folder, file), block.Code);
+            }
+            else if (block is { Language: "powershell", Directive: not "skip" })
+            {
+                printed += Run(block);
+            }
+        }
+
+        Assert.Equal(step, _items.ElementAtOrDefault(_next++)?.Directive);
+        return printed;
+    }
+
+    public string RunToEnd() => RunUntil(null);
+
+    public void Dispose()
+    {
+        if (IsRecording)
+        {
+            new RunbookPage(name).Record(_outputs);
+        }
+    }
+
+    // The parts of an output that depend on neither timing nor wording: whether there is any, its table headers and its Booleans.
+    private static string Shape(string output)
+        => output.Length == 0 ? "(no output)" : string.Join('\n', StableLine().Matches(output).Select(line => Spaces().Replace(line.Value.Trim(), " ")).Distinct());
+
+    private static IEnumerable<string> Wrap(string line)
+    {
+        while (line.Length > Width)
+        {
+            int end = line.LastIndexOf(' ', Width) is > 0 and int space ? space : Width;
+            yield return line[..end].TrimEnd();
+            line = line[end..].TrimStart();
+        }
+
+        yield return line;
+    }
+
+    [GeneratedRegex(@"^.+(?=\n *-{2,}( +-+)*$)|^(True|False)$", RegexOptions.Multiline)]
+    private static partial Regex StableLine();
+
+    [GeneratedRegex(" +")]
+    private static partial Regex Spaces();
+
+    [GeneratedRegex(@"\e\[[0-9;]*m")]
+    private static partial Regex Color();
+
+    private string Run(RunbookItem block)
+    {
+        LabSession session = workstation.Session;
+        int start = session.HostLines.Count;
+        TestContext.Current.TestOutputHelper?.WriteLine("PS> " + block.Code.TrimEnd());
+        session.Set("runbookCode", block.Code);
+        session.Run(Terminal, TimeSpan.FromMinutes(8)).RequireNoErrors();
+
+        string text = Color().Replace(string.Join('\n', session.HostLines.Skip(start)), "").Replace(workstation.Home, Workstation.ShownHome, StringComparison.Ordinal);
+        string[] lines = [.. text.Split('\n').SelectMany(line => Wrap(line.TrimEnd()))];
+        string printed = Join(lines);
+        TestContext.Current.TestOutputHelper?.WriteLine(printed);
+
+        IEnumerable<string> errors = session.Get<ErrorRecord>("runbookErrors").Select(error => error.FullyQualifiedErrorId.Split(',')[0]).Distinct();
+        Assert.Equal(block.Argument("error") ?? "", string.Join(' ', errors));
+
+        lines = printed.TrimEnd('\n').Split('\n');
+        int limit = block.Argument("trim") is { } count ? int.Parse(count, CultureInfo.InvariantCulture) : int.MaxValue;
+        _outputs[_next] = lines.Length > limit ? Join([.. lines[..limit], "..."]) : printed;
+        if (block.Output is not null && !IsRecording)
+        {
+            // A warning can move a table across the limit of a trimmed block, so only the beginning is compared.
+            string recorded = Shape(block.Output);
+            Assert.True(
+                lines.Length > limit ? Shape(printed).StartsWith(recorded, StringComparison.Ordinal) : Shape(printed) == recorded,
+                $"The output in {name} is out of date. Record it again with ETCDHA_RECORD_RUNBOOKS=1.\n{block.Code}Recorded:\n{block.Output}Actual:\n{printed}");
+        }
+
+        return printed;
+
+        // Drops blank lines at both ends and repeated blank lines.
+        static string Join(string[] all)
+            => string.Join('\n', all.Where((line, i) => line.Length > 0 || (i > 0 && all[i - 1].Length > 0))).Trim('\n') is { Length: > 0 } joined ? joined + "\n" : "";
+    }
+}
