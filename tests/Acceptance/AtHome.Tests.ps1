@@ -28,7 +28,7 @@ Describe 'Arguments' {
         { New-EtcdTopology @{ Name = 'infra0' } } | Should -Throw '*Address is missing*'
         $rows = 'Name,Address,ClientPort', 'infra0,10.0.0.6,', 'infra1,10.0.0.7,abc', 'infra2,10.0.0.8,' | ConvertFrom-Csv
         $made = $null
-        { $rows | New-EtcdTopology -OutVariable made } | Should -Throw "*ClientPort of member infra1 cannot be read: 'abc'*"
+        { $rows | New-EtcdTopology -OutVariable made } | Should -Throw "*ClientPort value 'abc' of member infra1*"
         { $rows | New-EtcdMember | New-EtcdTopology -OutVariable made } | Should -Throw -ErrorId 'MemberColumnInvalid,*'
         $made | Should -BeNullOrEmpty
         { New-EtcdTopology @{ Name = 'infra0'; Address = 'no address' } } | Should -Throw "*'no address'*"
@@ -43,7 +43,7 @@ Describe 'Arguments' {
         "$($with.Ssh.JumpHost)" | Should -Be 'bastion'
         $with.Ssh.ConnectTimeout | Should -Be ([timespan]::FromSeconds(10))
         { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ User = 'ubuntu'; Colour = 'red' } } | Should -Throw '*Colour*'
-        { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ ConfigFile = 'none' } } | Should -Throw '*ConfigFile is no setting of a whole topology*'
+        { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ ConfigFile = 'none' } } | Should -Throw '*ConfigFile cannot be set for a whole topology*'
     }
 
     It 'a member without an address is refused with what to write' {

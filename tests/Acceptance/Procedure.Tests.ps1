@@ -37,11 +37,12 @@ Describe 'The documented procedure' {
 
     Context 'before anything is touched' {
         It 'looks at every host, a row a check' {
-            $rows = $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency
+            $rows = $topology | Test-EtcdHost -Detailed -StagingPath $staging -SkipDiskLatency
             $rows | Should -BeOfType EtcdHa.EtcdHostCheck
             $rows.Member.Name | Sort-Object -Unique | Should -Be $first, $second, $third
             $rows | Where-Object Severity -EQ Error | Should -BeNullOrEmpty
             $rows | Where-Object Check -EQ Reachability | Should -Not -BeNullOrEmpty
+            $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency | Where-Object Severity -EQ Passed | Should -HaveCount 3
             $topology | Test-EtcdHost -StagingPath $staging -SkipDiskLatency -Quiet | Should -BeTrue
         }
 
@@ -52,7 +53,7 @@ Describe 'The documented procedure' {
             $shown = $plan | Out-String -Width 120
             $shown | Should -Match "(?m)^$first .*kubelet"
             $shown | Should -Match '(?m)^  \+ /etc/kubernetes/manifests/etcd\.yaml'
-            $shown.Trim() | Should -Match 'Plan: .*no member runs yet\.$'
+            $shown.Trim() | Should -Match 'Plan: .*no member is running yet\.$'
             $staging | Should -Not -Exist
             $file = Join-Path $TestDrive 'plan.json'
             $plan | Export-EtcdPlan $file
@@ -120,7 +121,7 @@ Describe 'The documented procedure' {
         }
 
         It 'reports the status' {
-            $status = $topology | Get-EtcdClusterStatus -StagingPath $staging
+            $status = $topology | Get-EtcdCluster -StagingPath $staging
             $status.State | Should -Be 'Ok' -Because $status.Reason
             $status.Healthy | Should -Be 3
             $status | Out-String -Width 200 | Should -Match $status.Leader
@@ -246,7 +247,7 @@ Describe 'Errors of hosts' {
     It 'tells <Id> apart by type' -ForEach @(
         @{ Id = 'SshHostUnreachable'; Type = 'EtcdHa.EtcdSshException'; Target = { New-EtcdSshTarget $address -Port 2 -UserName ubuntu @keys } }
         @{ Id = 'SshHostKeyUnknown'; Type = 'EtcdHa.EtcdSshHostKeyException'; Target = { New-EtcdSshTarget $address -UserName ubuntu -IdentityFile $env:ETCDHA_LAB_KEY -KnownHostsFile (Join-Path $TestDrive 'none') } }
-        @{ Id = 'SshLoginRefused'; Type = 'EtcdHa.EtcdSshAuthenticationException'; Target = { New-EtcdSshTarget $address -UserName nobody @keys } }
+        @{ Id = 'SshAuthenticationFailed'; Type = 'EtcdHa.EtcdSshAuthenticationException'; Target = { New-EtcdSshTarget $address -UserName nobody @keys } }
         @{ Id = 'SudoPasswordRequired'; Type = 'EtcdHa.EtcdSudoException'; Target = { New-EtcdSshTarget $address -UserName operator @keys } }
     ) {
         $address = $topology.Members[0].Address

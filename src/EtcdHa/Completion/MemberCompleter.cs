@@ -5,8 +5,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes a member by its name: of the topology given, by parameter or at the beginning of the pipeline, else of those in the
-/// current folder.</summary>
+/// <summary>
+/// Completes member names from the topology in -Topology or at the start of the pipeline. Falls back to the topologies in the current
+/// folder.
+/// </summary>
 public sealed class MemberCompleter : ValueCompleter
 {
     private const int MostFiles = 50;
@@ -31,25 +33,25 @@ public sealed class MemberCompleter : ValueCompleter
             ]),
     };
 
-    private static string Location => (string)Ask("(Get-Location -PSProvider FileSystem).ProviderPath", "")!;
+    private static string Location => (string)Evaluate("(Get-Location -PSProvider FileSystem).ProviderPath", "")!;
 
     // $topology | Install-EtcdStaticPod -Member …, and Import-EtcdTopology ./etcd.yaml | …
     private static object? First(CommandAst command) => (command.Parent as PipelineAst)?.PipelineElements[0] switch
     {
         CommandExpressionAst { Expression: VariableExpressionAst variable }
-            => Ask("Get-Variable -Name $args[0] -ValueOnly -ErrorAction Ignore", variable.VariablePath.UserPath),
+            => Evaluate("Get-Variable -Name $args[0] -ValueOnly -ErrorAction Ignore", variable.VariablePath.UserPath),
         CommandAst import when import.GetCommandName() == "Import-EtcdTopology" && import.CommandElements.Count > 1
             => (import.CommandElements[^1] as StringConstantExpressionAst)?.Value,
         _ => null,
     };
 
-    private static object? Ask(string script, string argument)
+    private static object? Evaluate(string script, string argument)
     {
         using PowerShell shell = PowerShell.Create(RunspaceMode.CurrentRunspace);
         return shell.AddScript(script).AddArgument(argument).Invoke().FirstOrDefault()?.BaseObject;
     }
 
-    // Other YAML files lie there, too.
+    // Skip YAML files that are not topologies.
     private static IEnumerable<EtcdTopology> Read(IEnumerable<string> files)
     {
         foreach (string file in files.Where(File.Exists))

@@ -17,7 +17,7 @@ public sealed class HostFanOutTests : IDisposable
         {
             if (host == "b1")
             {
-                throw new EtcdCertificateException(EtcdError.EtcdTrustInvalid);
+                throw new EtcdCertificateException(EtcdError.EtcdCaCertificateInvalid);
             }
 
             output.Write(host);
@@ -25,7 +25,7 @@ public sealed class HostFanOutTests : IDisposable
         });
         Assert.Equal(["a0", "c2"], result.As<string>().Order());
         ErrorRecord error = Assert.Single(result.Errors);
-        Assert.StartsWith("b1: The CA certificate given", error.ErrorDetails.Message, StringComparison.Ordinal);
+        Assert.StartsWith("b1: The CA certificate for verifying etcd", error.ErrorDetails.Message, StringComparison.Ordinal);
         Assert.Equal("b1", error.TargetObject);
         Assert.Null(result.Terminating);
     }

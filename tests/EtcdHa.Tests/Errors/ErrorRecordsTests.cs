@@ -20,10 +20,10 @@ public class ErrorRecordsTests
         { new EtcdSudoException(AnyId, "x"), ErrorCategory.PermissionDenied },
         { new EtcdHostException(AnyId, "x"), ErrorCategory.InvalidResult },
         { new EtcdTimeoutException(AnyId, "x"), ErrorCategory.OperationTimeout },
-        { new EtcdLockException(EtcdError.HostStepRuns, "h"), ErrorCategory.ResourceBusy },
+        { new EtcdLockException(EtcdError.HostStepStillRunning, "h"), ErrorCategory.ResourceBusy },
         { new EtcdClusterException(AnyId, "x"), ErrorCategory.InvalidResult },
-        { new EtcdPlanException(EtcdError.EtcdPlanDrifted, "x"), ErrorCategory.InvalidOperation },
-        { new EtcdPlanException(EtcdError.EtcdPlanFileInvalid, "x", "y"), ErrorCategory.InvalidData },
+        { new EtcdPlanException(EtcdError.PlanOutdated, "x"), ErrorCategory.InvalidOperation },
+        { new EtcdPlanException(EtcdError.PlanFileInvalid, "x", "y"), ErrorCategory.InvalidData },
     };
 
     [Theory]
@@ -47,15 +47,15 @@ public class ErrorRecordsTests
         Assert.Equal("PathNotFound", record.FullyQualifiedErrorId);
         Assert.Equal("/a", record.TargetObject);
         Assert.Equal("/b", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a") { Subject = "/b" }, "other").TargetObject);
-        Assert.Equal("There is no file or folder '/a'.", record.ErrorDetails.Message);
+        Assert.Equal("The file or folder '/a' does not exist.", record.ErrorDetails.Message);
         Assert.StartsWith("Check the path", record.ErrorDetails.RecommendedAction);
     }
 
     [Fact]
     public void The_host_is_named_once()
     {
-        Assert.Equal("infra0: There is no file or folder '/a'.", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a"), null, "infra0").ErrorDetails.Message);
-        Assert.Equal("There is no file or folder 'infra0'.", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "infra0"), null, "infra0").ErrorDetails.Message);
+        Assert.Equal("infra0: The file or folder '/a' does not exist.", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a"), null, "infra0").ErrorDetails.Message);
+        Assert.Equal("The file or folder 'infra0' does not exist.", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "infra0"), null, "infra0").ErrorDetails.Message);
     }
 
     [Fact]

@@ -8,8 +8,8 @@ using Grpc.Core;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>The health of members over gRPC with mutual TLS. It keeps nothing between calls and may be used from several threads.</summary>
-/// <param name="clock">Runs the command timeout; null: the system clock.</param>
+/// <summary>Calls etcd members over gRPC with mutual TLS. The client keeps no state between calls and is thread-safe.</summary>
+/// <param name="clock">The clock for the command timeout; null for the system clock.</param>
 internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealthClient
 {
     /// <summary>etcdctl's <c>--command-timeout</c>: 5 s.</summary>
@@ -19,8 +19,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     private const string NotForLearners = "etcdserver: rpc not supported for learner";
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SnapshotSilence = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RefusalTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SnapshotIdleTimeout = TimeSpan.FromSeconds(30);
 
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdEndpoint endpoint,
@@ -78,7 +78,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, string targetId, TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, commandTimeout, EtcdError.EtcdLeaderNotMoved, "move leader",
+            endpoint, credentials, commandTimeout, EtcdError.LeaderTransferFailed, "move leader",
             async (connection, limit) => await connection.Maintenance.MoveLeaderAsync(
                 new MoveLeaderRequest { TargetID = ulong.Parse(targetId, NumberStyles.HexNumber, CultureInfo.InvariantCulture) },
                 cancellationToken: limit),
@@ -88,7 +88,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, MemberChange change, TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, commandTimeout, EtcdError.EtcdMembersNotChanged, change.ToString(),
+            endpoint, credentials, commandTimeout, EtcdError.MembershipChangeFailed, change.ToString(),
             async (connection, limit) =>
             {
                 await change.SendAsync(connection.Cluster, limit);
@@ -113,17 +113,17 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, Stream destination, Action<long, long>? progress = null,
         CancellationToken cancellationToken = default)
         => CallAsync(
-            endpoint, credentials, TimeSpan.FromDays(1), EtcdError.EtcdSnapshotFailed, "snapshot",
+            endpoint, credentials, TimeSpan.FromDays(1), EtcdError.SnapshotFailed, "snapshot",
             async (connection, limit) =>
             {
                 using var silence = CancellationTokenSource.CreateLinkedTokenSource(limit);
-                silence.CancelAfter(SnapshotSilence);
+                silence.CancelAfter(SnapshotIdleTimeout);
                 using AsyncServerStreamingCall<SnapshotResponse> snapshot = connection.Maintenance.Snapshot(
                     new SnapshotRequest(), cancellationToken: silence.Token);
                 long came = 0;
                 while (await snapshot.ResponseStream.MoveNext(silence.Token))
                 {
-                    silence.CancelAfter(SnapshotSilence);
+                    silence.CancelAfter(SnapshotIdleTimeout);
                     SnapshotResponse part = snapshot.ResponseStream.Current;
                     await destination.WriteAsync(part.Blob.Memory, limit);
                     came += part.Blob.Length;
@@ -136,7 +136,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
 
     public Task<T> CallAsync<T>(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, EtcdCall<T> call, CancellationToken cancellationToken = default)
-        => CallAsync(endpoint, credentials, call.Time, call.ErrorId, call.What, call.QueryAsync, cancellationToken);
+        => CallAsync(endpoint, credentials, call.Timeout, call.ErrorId, call.Name, call.QueryAsync, cancellationToken);
 
     private static async Task<IReadOnlyList<EtcdClusterMember>> ListAsync(EtcdConnection connection, CancellationToken cancellation)
     {
@@ -186,8 +186,10 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         return new CancellationTokenSource(timeout, clock ?? TimeProvider.System);
     }
 
-    /// <summary>The linearizable read, of a count only: somebody's key "health" stays where it is. An election is waited for. A learner
-    /// reads what it has.</summary>
+    /// <summary>
+    /// Performs the linearizable read of the health check. The read only counts, so it never fetches the value of a user's key "health". It
+    /// is retried during an election. A learner gets a serializable read instead.
+    /// </summary>
     private static async Task<ReadOutcome> ReadAsync(EtcdConnection connection, long start, CancellationToken cancellation)
     {
         var request = new RangeRequest { Key = ByteString.CopyFromUtf8("health"), CountOnly = true };
@@ -202,7 +204,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 }
                 catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
                 {
-                    // To refuse, the member had to agree with the others on who may do what.
+                    // "Permission denied" counts as healthy: the member needed a quorum to check the permission.
                     return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearners: request.Serializable);
                 }
                 catch (RpcException error) when (!request.Serializable && error.Status.Detail == NotForLearners)
@@ -225,7 +227,10 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
     }
 
-    /// <summary>The status, asked again while the read still waits: a leader without followers notices an election timeout late.</summary>
+    /// <summary>
+    /// Returns the member's status, and requests it again if the read is still pending. A leader that has lost its followers steps down
+    /// only after an election timeout.
+    /// </summary>
     private static async Task<StatusResponse?> LatestStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)
     {
@@ -251,7 +256,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
     }
 
-    // A server that has no alarms to ask for raises none.
+    // A server that does not implement the alarm API is treated as having no alarms.
     private static async Task<EtcdEndpointHealth> WithAlarmsAsync(
         EtcdEndpointHealth row, EtcdConnection connection, CancellationToken limit, CancellationToken cancellation)
     {
@@ -278,11 +283,11 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     private static async Task<string?> RefusalAsync(EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken limit)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(limit);
-        patience.CancelAfter(RefusalPatience);
+        patience.CancelAfter(RefusalTimeout);
         return await EtcdConnection.FindRefusalAsync(endpoint, credentials, patience.Token);
     }
 
-    // An error of the server has no exception behind it.
+    // Only transport errors have a DebugException. Errors that the server returns have none.
     private static bool IsTransport(RpcException error) => error.Status.DebugException is not null;
 
     private static bool IsElection(RpcException error) => error.StatusCode == StatusCode.Unavailable

@@ -3,20 +3,21 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Tells each member of a cluster, and each that only its topology has: how it is, and the cmdlet that mends it.</summary>
+/// <summary>Reports the state of each member of the cluster or the topology, and the cmdlet that fixes the member.</summary>
 internal static class MemberStatuses
 {
-    // What etcd says before it ends over data that no start mends (raft: log.go, commitTo; etcdserver: cluster_util.go, corrupt.go).
-    private static readonly string[] DataIsLost =
+    // Messages that etcd logs before it exits because of data that a restart cannot fix (raft: log.go, commitTo; etcdserver:
+    // cluster_util.go, corrupt.go).
+    private static readonly string[] DataLossMessages =
         ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
 
-    /// <param name="view">The cluster, with all hosts looked at that can be.</param>
-    /// <param name="hosts">Asked for etcd's last words where a member does not work.</param>
+    /// <param name="view">The cluster view, including the facts of all reachable hosts.</param>
+    /// <param name="hosts">The hosts, from which etcd's log is read for unhealthy members.</param>
     public static async Task<IReadOnlyList<EtcdMemberStatus>> OfAsync(
         ClusterView view, ClusterHosts hosts, string stagingPath, CancellationToken cancellationToken)
     {
         EtcdQuorum cluster = view.Quorum;
-        var reasons = new HealthReasons(hosts);
+        var reasons = new UnhealthyReasons(hosts);
         IEnumerable<(EtcdMember? Member, EtcdQuorumMember? Entry)> all =
         [
             .. cluster.Topology.Members.Select(member => ((EtcdMember?)member, view.Find(member))),
@@ -26,7 +27,7 @@ internal static class MemberStatuses
         return await Task.WhenAll(all.Select(async one =>
         {
             bool mayTell = one.Member is not null && view.Hosts.TryGetValue(one.Member.Name, out HostEtcd? host) && host.Stopped is null
-                && !(one.Entry is { } entry && ClusterView.Works(entry));
+                && !(one.Entry is { } entry && ClusterView.IsHealthy(entry));
             string log = mayTell ? await reasons.LogAsync(cluster.Topology, one.Member!, cancellationToken) : "";
             return Of(view, one.Member, one.Entry, log) with
             {
@@ -36,10 +37,10 @@ internal static class MemberStatuses
         }));
     }
 
-    /// <summary>Judges one member. Pure.</summary>
-    /// <param name="member">The topology's; null: it has none.</param>
-    /// <param name="entry">The cluster's; null: it has none.</param>
-    /// <param name="log">What its etcd said last; empty when that is not known.</param>
+    /// <summary>Returns the status of one member. Has no side effects.</summary>
+    /// <param name="member">The topology member; null if the member is not in the topology.</param>
+    /// <param name="entry">The cluster member; null if the member is not in the cluster.</param>
+    /// <param name="log">The last message of the member's etcd log; empty if unknown.</param>
     public static EtcdMemberStatus Of(ClusterView view, EtcdMember? member, EtcdQuorumMember? entry, string log)
     {
         HostEtcd? host = member is null ? null : view.Hosts.GetValueOrDefault(member.Name);
@@ -49,7 +50,7 @@ internal static class MemberStatuses
         if (member is not null && host is not null)
         {
             danger = NextStartRule.DataUnavailable(member.Name, view.Quorum.Topology, member, host);
-            bool works = state is EtcdMemberState.Serving or EtcdMemberState.Learning;
+            bool works = state is EtcdMemberState.Serving or EtcdMemberState.CatchingUp;
             state = danger is null || works ? state : EtcdMemberState.DataUnavailable;
             data = danger is null ? data : EtcdDataOwner.Unknown;
             danger ??= NextStartRule.ForceNewCluster(member.Name, view.Quorum.Topology, member, host);
@@ -64,7 +65,7 @@ internal static class MemberStatuses
             MemberId = entry?.Id,
             PeerUrls = entry?.PeerUrls ?? [],
             State = state,
-            Role = entry is null || !view.Quorum.IsListKnown ? null
+            Role = entry is null || !view.Quorum.IsMemberListKnown ? null
                 : entry.IsLearner ? EtcdMemberRole.Learner
                 : entry.IsLeader ? EtcdMemberRole.Leader
                 : EtcdMemberRole.Follower,
@@ -80,11 +81,11 @@ internal static class MemberStatuses
             ContainerId = host is { Own: [{ } etcd, ..] } ? etcd.Container : "",
             Data = data,
             Reason = danger?.Message.TrimEnd('.') ?? ReasonOf(state, entry, host, log),
-            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host),
+            Remedy = danger?.RecommendedAction ?? RemedyOf(state, member?.Name, entry, host, view.Quorum.HasQuorum == true),
         };
     }
 
-    // The IDs of the cluster that runs tell more than those its topology founds: members join later, too.
+    // Prefer the running cluster's IDs to the bootstrap IDs computed from the topology, because members can also join later.
     private static EtcdDataOwner OwnerOf(HostEtcd host, string? memberId, string? clusterId)
         => host.DataIds is not { } ids ? host.Data.Owner
             : clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId ? EtcdDataOwner.AnotherCluster
@@ -92,60 +93,64 @@ internal static class MemberStatuses
             : clusterId is null ? host.Data.Owner
             : EtcdDataOwner.ThisCluster;
 
-    // The first that holds decides.
+    // The first matching condition determines the state.
     private static EtcdMemberState StateOf(
         EtcdMember? member, EtcdQuorumMember? entry, HostEtcd? host, EtcdDataOwner? data, string log)
         => member is null ? EtcdMemberState.NotInTopology
             : entry is null ? (data == EtcdDataOwner.ThisCluster ? EtcdMemberState.Removed : EtcdMemberState.NotAdded)
-            : entry.Service == EtcdMemberService.Serving ? EtcdMemberState.Serving
-            : ClusterView.Works(entry) ? EtcdMemberState.Learning
+            : entry.ServingState == EtcdServingState.Serving ? EtcdMemberState.Serving
+            : ClusterView.IsHealthy(entry) ? EtcdMemberState.CatchingUp
             : host is null ? EtcdMemberState.Unknown
-            : HasNeverStarted(entry) ? (host.MayRun ? EtcdMemberState.FailsToJoin : EtcdMemberState.NotStarted)
+            : HasNeverStarted(entry) ? (host.MayRun ? EtcdMemberState.JoinFailed : EtcdMemberState.NotStarted)
             : data is EtcdDataOwner.None or EtcdDataOwner.AnotherCluster || (data == EtcdDataOwner.ThisCluster && entry.Id is not null)
-                || DataIsLost.Any(words => log.Contains(words, StringComparison.Ordinal)) ? EtcdMemberState.DataLost
+                || DataLossMessages.Any(words => log.Contains(words, StringComparison.Ordinal)) ? EtcdMemberState.DataLost
             : host.Stopped is not null ? EtcdMemberState.Stopped
-            : entry.Service == EtcdMemberService.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
+            : entry.ServingState == EtcdServingState.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
             : EtcdMemberState.Down;
 
-    // A member gets its name when it starts for the first time.
+    // The member list has no name for a member until its first start, so the ID is used as its name.
     private static bool HasNeverStarted(EtcdQuorumMember entry) => entry.Name == entry.Id;
 
     private static string ReasonOf(EtcdMemberState state, EtcdQuorumMember? entry, HostEtcd? host, string log)
     {
         if (state == EtcdMemberState.Down && host is { IsKubeletRunning: false, Own.Count: 0 })
         {
-            return "neither its etcd nor its kubelet runs";
+            return "neither etcd nor the kubelet is running";
         }
 
         string why = state switch
         {
-            EtcdMemberState.Removed => "the cluster does not have it any more, and its host has its data",
-            EtcdMemberState.NotAdded => "the cluster does not have it",
-            EtcdMemberState.NotInTopology when HasNeverStarted(entry!) => "it was added and has never started",
-            EtcdMemberState.NotInTopology => $"the cluster has it at {string.Join(", ", entry!.PeerUrls)}",
-            EtcdMemberState.DataLost when host!.Data.Owner == EtcdDataOwner.None => "its data is gone",
+            EtcdMemberState.Removed => "the member was removed from the cluster, but its data is still on the host",
+            EtcdMemberState.NotAdded => "the member is not in the cluster's member list",
+            EtcdMemberState.NotInTopology when HasNeverStarted(entry!) => "the member was added but has never started",
+            EtcdMemberState.NotInTopology => $"the cluster lists the member at {string.Join(", ", entry!.PeerUrls)}",
+            EtcdMemberState.DataLost when host!.Data.Owner == EtcdDataOwner.None => "the member's data is missing",
             EtcdMemberState.DataLost when log.Length == 0 => host!.Data.Text,
             _ => entry!.Reason,
         };
         return log.Length == 0 ? why : $"{why} (etcd's log: {log})";
     }
 
-    private static string RemedyOf(EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host) => state switch
+    private static string RemedyOf(
+        EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host, bool hasQuorum) => state switch
     {
         EtcdMemberState.Serving => "",
-        EtcdMemberState.Unknown => "Make its client port or its host reachable from here.",
-        EtcdMemberState.Stopped => $"Start-EtcdMember -Member {name} starts it.",
-        EtcdMemberState.Learning => $"Repair-EtcdMember -Member {name} gives it its vote once it has caught up.",
-        EtcdMemberState.NotStarted or EtcdMemberState.FailsToJoin
-            => $"Repair-EtcdMember -Member {name} lets it join; Remove-EtcdMember -Member {name} takes it back.",
+        EtcdMemberState.Unknown when host is null => "Start the host, or make it reachable from this computer. If the host is gone "
+            + (hasQuorum ? $"permanently, run Repair-EtcdMember -Member {name} -Address <new host>."
+                : "permanently, run Get-EtcdRecoveryOption."),
+        EtcdMemberState.Unknown => "Make the member's client port reachable from this computer.",
+        EtcdMemberState.Stopped => $"Run Start-EtcdMember -Member {name} to start the member.",
+        EtcdMemberState.CatchingUp => $"Run Repair-EtcdMember -Member {name} to promote the learner once it has caught up.",
+        EtcdMemberState.NotStarted or EtcdMemberState.JoinFailed
+            => $"Run Repair-EtcdMember -Member {name} to finish adding the member, or Remove-EtcdMember -Member {name} to remove it.",
         EtcdMemberState.Removed
-            => $"Repair-EtcdMember -Member {name} lets it join again; Uninstall-EtcdMember -Member {name} clears its host.",
-        EtcdMemberState.NotAdded => $"Repair-EtcdMember -Member {name} lets it join.",
-        EtcdMemberState.DataLost => $"Repair-EtcdMember -Member {name} replaces its data with the others'.",
+            => $"Run Repair-EtcdMember -Member {name} to add the member again, or Uninstall-EtcdMember -Member {name} to clean its host.",
+        EtcdMemberState.NotAdded => $"Run Repair-EtcdMember -Member {name} to add the member to the cluster.",
+        EtcdMemberState.DataLost => $"Run Repair-EtcdMember -Member {name} to replace the member's data with a copy from the cluster.",
         EtcdMemberState.NotInTopology
-            => $"Remove-EtcdMember -MemberId {entry!.Id} removes it; Import-EtcdCluster makes a topology that has it.",
-        _ when host is { IsKubeletRunning: false } => "Start the kubelet: systemctl start kubelet, or Install-EtcdKubeletService.",
-        _ when host is { Manifest: null } => $"Install-EtcdCluster -Member {name} puts its manifest in its place.",
-        _ => $"Test-EtcdHost -Member {name} tells what is wrong on its host.",
+            => $"Run Remove-EtcdMember -MemberId {entry!.Id} to remove the member, or Import-EtcdCluster to get a topology that lists it.",
+        _ when host is { IsKubeletRunning: false } => "Start the kubelet: run systemctl start kubelet, or Install-EtcdKubeletService.",
+        _ when host is { Manifest: null } => $"Run Install-EtcdCluster -Member {name} to install the missing manifest.",
+        _ => $"Run Test-EtcdHost -Member {name} to find the problem on the host.",
     };
 }

@@ -4,17 +4,19 @@ using EtcdHa.Core.Host.Certificates;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>A member's certificate is looked at when peers connect: one that has ended does no harm until the member is restarted, and then
-/// nobody lets it in.</summary>
+/// <summary>
+/// Checks a member's peer certificate before a restart. Peers verify the certificate only when they connect, so an expired certificate does
+/// no harm until the member restarts. Then all peers reject the member.
+/// </summary>
 internal static class PeerCertificate
 {
-    /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>; nothing was touched.</exception>
+    /// <exception cref="EtcdCertificateException"><c>PeerCertificateExpired</c>; nothing was changed.</exception>
     public static async Task RequireValidAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var files = new HostCertificates(new(now, TimeSpan.Zero), HostCertificates.PlaceOf(session, topology, member));
+        var files = new HostCertificates(new(now, TimeSpan.Zero), HostCertificates.TemplateFor(session, topology, member));
         ObservedCertificates seen = await files.OfMemberAsync(session, cancellationToken);
-        EtcdFoundCertificate peer = seen.Rows.First(row => row.Name == KubeadmCertificates.PeerName);
+        EtcdCertificateStatus peer = seen.Rows.First(row => row.Name == KubeadmCertificates.PeerName);
         if (peer.NotAfter < now)
         {
             throw new EtcdCertificateException(

@@ -1,19 +1,21 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Tells of a certificate, wherever it is, what it says and what is wrong with it.</summary>
-/// <param name="now">By whose clock it is judged.</param>
-/// <param name="soon">From how long before its end it counts as ending soon.</param>
+/// <summary>Reports the details and problems of a certificate from any location.</summary>
+/// <param name="now">The current time, against which validity is checked.</param>
+/// <param name="soon">How long before its expiration a certificate is reported as expiring.</param>
 internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
 {
-    /// <summary>From when on people are told that a certificate ends. kubeadm's leaves live for a year; a month is enough to renew them in
-    /// a maintenance window.</summary>
-    public static readonly TimeSpan Month = TimeSpan.FromDays(30);
+    /// <summary>
+    /// How long before expiration users are warned. kubeadm's leaf certificates are valid for a year. A month is enough to renew them in a
+    /// maintenance window.
+    /// </summary>
+    public static readonly TimeSpan ExpiryWarningPeriod = TimeSpan.FromDays(30);
 
-    /// <param name="place">Where it is; the rest of the row is filled in.</param>
-    /// <param name="pem">The file's text, or what was served: intermediates may follow the certificate.</param>
-    /// <param name="authorityPem">The CA's file it is used with; null: it is the CA itself, or none was seen.</param>
-    /// <param name="profile">Whose names it must have; null: nobody's.</param>
-    public EtcdFoundCertificate Of(EtcdFoundCertificate place, string pem, string? authorityPem, CertificateProfile? profile)
+    /// <param name="place">The result row with only the certificate's location set. This method fills in the rest.</param>
+    /// <param name="pem">The file's content, or the chain that a server presented. Intermediates may follow the certificate.</param>
+    /// <param name="caPem">The content of the CA file, or null if the certificate is the CA or no CA file was found.</param>
+    /// <param name="profile">The profile with the required SANs, or null to skip the SAN check.</param>
+    public EtcdCertificateStatus Of(EtcdCertificateStatus place, string pem, string? caPem, CertificateProfile? profile)
     {
         if (CertificateDocument.TryRead(pem, out string? problem) is not { } certificate)
         {
@@ -21,13 +23,13 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
         }
 
         CertificateDocument[] chain = [.. CertificateDocument.ReadAll(pem).OfType<CertificateDocument>()];
-        CertificateDocument? ca = authorityPem is null ? null : CaOf(chain, authorityPem);
-        bool isOfAnotherCa = authorityPem is not null && ca is null;
+        CertificateDocument? ca = caPem is null ? null : CaOf(chain, caPem);
+        bool isOfAnotherCa = caPem is not null && ca is null;
         return place with
         {
             Subject = certificate.Subject,
             Issuer = certificate.Issuer,
-            AuthoritySha256 = ca?.Sha256,
+            CaSha256 = ca?.Sha256,
             SerialNumber = certificate.SerialNumber,
             NotBefore = certificate.NotBefore,
             NotAfter = certificate.NotAfter,
@@ -41,7 +43,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
             [
                 .. OfTime(certificate, ca),
                 .. isOfAnotherCa
-                    ? [new(EtcdCertificateState.WrongCa, CertificateChecks.WhyNotSignedBy(certificate, authorityPem!)!)]
+                    ? [new(EtcdCertificateState.WrongCa, CertificateChecks.WhyNotSignedBy(certificate, caPem!)!)]
                     : Array.Empty<EtcdCertificateFinding>(),
                 .. place.Name == KubeadmCertificates.CaName ? OfCa(chain) : OfNames(certificate, profile),
             ],
@@ -52,11 +54,11 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
     {
         if (now > certificate.NotAfter)
         {
-            yield return new(EtcdCertificateState.Expired, $"expired since {CertificateChecks.Time(certificate.NotAfter)}");
+            yield return new(EtcdCertificateState.Expired, $"expired on {CertificateChecks.Time(certificate.NotAfter)}");
         }
         else if (now + soon > certificate.NotAfter)
         {
-            yield return new(EtcdCertificateState.Expiring, $"ends {CertificateChecks.Time(certificate.NotAfter)}");
+            yield return new(EtcdCertificateState.Expiring, $"expires on {CertificateChecks.Time(certificate.NotAfter)}");
         }
 
         if (now < certificate.NotBefore)
@@ -66,7 +68,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
 
         if (ca?.NotAfter < certificate.NotAfter)
         {
-            yield return new(EtcdCertificateState.CaEndsFirst, $"its CA ends before it, {CertificateChecks.Time(ca.NotAfter)}");
+            yield return new(EtcdCertificateState.CaExpiresFirst, $"the CA expires first, on {CertificateChecks.Time(ca.NotAfter)}");
         }
     }
 
@@ -74,12 +76,12 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
     {
         if (!cas[0].Extensions.IsCa)
         {
-            yield return new(EtcdCertificateState.WrongCa, "it is not a certificate authority");
+            yield return new(EtcdCertificateState.WrongCa, "the certificate is not a certificate authority");
         }
 
         if (cas.Length > 1)
         {
-            yield return new(EtcdCertificateState.BundleLeftover, $"{cas.Length} CAs are trusted");
+            yield return new(EtcdCertificateState.MultipleCas, $"{cas.Length} CAs are trusted");
         }
     }
 
@@ -89,9 +91,9 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
         return missing.Length == 0 ? [] : [new(EtcdCertificateState.SanMissing, $"SAN missing: {missing}")];
     }
 
-    private static CertificateDocument? CaOf(CertificateDocument[] chain, string authorityPem)
+    private static CertificateDocument? CaOf(CertificateDocument[] chain, string caPem)
     {
-        CertificateDocument[] cas = [.. CertificateDocument.ReadAll(authorityPem).OfType<CertificateDocument>()];
+        CertificateDocument[] cas = [.. CertificateDocument.ReadAll(caPem).OfType<CertificateDocument>()];
         for (int i = 0; i < chain.Length; i++)
         {
             if (Array.Find(cas, ca => chain[i].WhyNotSignedBy(ca) is null) is { } found)

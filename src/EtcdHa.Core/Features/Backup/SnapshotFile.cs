@@ -2,13 +2,13 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>Writes a snapshot as a file that only its owner can read, whole or not at all.</summary>
+/// <summary>Writes a snapshot file atomically. Only the owner can read the file.</summary>
 internal static class SnapshotFile
 {
-    /// <param name="path">A path where nothing is yet, in a folder that is there.</param>
-    /// <param name="write">Writes it.</param>
-    /// <param name="check">Given the path of what was written; throws where that is not to be kept.</param>
-    /// <exception cref="EtcdStagingException"><c>EtcdSnapshotUnwritable</c>.</exception>
+    /// <param name="path">The output file. The file must not exist, and its folder must exist.</param>
+    /// <param name="write">Writes the content to the stream.</param>
+    /// <param name="check">Receives the path of the temporary file, and throws if the file must be discarded.</param>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>, <c>SnapshotRenameFailed</c>.</exception>
     public static async Task WriteAsync(string path, Func<Stream, Task> write, Func<string, Task> check)
     {
         string part = $"{path}.{Guid.NewGuid():N}.part";
@@ -16,7 +16,7 @@ internal static class SnapshotFile
         {
             if (File.Exists(path))
             {
-                throw new IOException("there is a file already");
+                throw new IOException("the file already exists");
             }
 
             try
@@ -28,16 +28,29 @@ internal static class SnapshotFile
                 }
 
                 await check(part);
-                File.Move(part, path);
             }
-            finally
+            catch
             {
-                File.Delete(part);
+                FileRetry.TryDelete(part);
+                throw;
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new EtcdStagingException(e, EtcdError.EtcdSnapshotUnwritable, path, e.Message) { Subject = path };
+            throw new EtcdStagingException(e, EtcdError.SnapshotUnwritable, path, e.Message) { Subject = path };
+        }
+
+        try
+        {
+            FileRetry.Move(part, path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw NotRenamed(part, path, e);
         }
     }
+
+    /// <summary>The error for a complete snapshot that stays under a temporary name. Its subject is that name.</summary>
+    public static EtcdStagingException NotRenamed(string kept, string target, Exception cause)
+        => new(cause, EtcdError.SnapshotRenameFailed, kept, target, cause.Message.TrimEnd('.'));
 }

@@ -9,55 +9,59 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>Renews the API servers' client of etcd on one host of the control plane, and asks every member from there as that client. The
-/// API server reads it anew for each connection.</summary>
-/// <param name="session">The host; it may be changed.</param>
-/// <param name="fromThere">Asks members from that host.</param>
+/// <summary>
+/// Renews the API server's etcd client certificate on one control plane host, and queries every member from that host with it. No restart
+/// is needed, because the API server rereads the certificate for each connection.
+/// </summary>
+/// <param name="session">The session to the control plane host. It must allow changes.</param>
+/// <param name="fromThere">Queries the members from that host.</param>
 internal sealed class ClientRenewal(
     EtcdTopology topology, string stagingPath, HostSession session, HealthProbe fromThere, OperationLog log, TimeProvider clock)
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
     private readonly StagingFolder _folder = new(stagingPath);
-    private EtcdFoundCertificate? _old;
+    private EtcdCertificateStatus? _old;
 
     public HostSession Session => session;
 
     private string Directory => topology.ControlPlaneCertificatesDirectory;
 
-    /// <summary>Whether the certificate that <see cref="ObserveAsync"/> found is invalid or expires within a time.</summary>
+    /// <summary>Checks whether the certificate that <see cref="ObserveAsync"/> found is invalid or expires within the given time.</summary>
     public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
 
-    /// <summary>Looks at what the host has. Touches nothing.</summary>
-    /// <param name="mustBeOurs">True: an API server is refused that reads other files than those which are brought.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerFilesElsewhere</c>.</exception>
+    /// <summary>Inspects the client certificate files on the host. Changes nothing.</summary>
+    /// <param name="mustBeOurs">Whether to throw if the API server reads its certificates from paths other than those this class
+    /// writes.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
     {
-        var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.PlaceOf(session, topology, null));
-        IReadOnlyList<EtcdFoundCertificate> found = await files.OfApiServerAsync(session, cancellationToken);
+        var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.TemplateFor(session, topology, null));
+        IReadOnlyList<EtcdCertificateStatus> found = await files.OfApiServerAsync(session, cancellationToken);
         string[] others = [.. found.Where(f => f.Path != UnixPath.Join(Directory, f.Name + ".crt")).Select(f => f.Path)];
         _old = mustBeOurs && others.Length > 0
-            ? throw new EtcdHostException(EtcdError.ApiServerFilesElsewhere, session.HostName, string.Join(", ", others), Directory)
+            ? throw new EtcdHostException(EtcdError.ApiServerCertificatePathMismatch, session.HostName, string.Join(", ", others), Directory)
             {
                 Subject = session.HostName,
             }
             : found.First(f => f.Name == KubeadmCertificates.ApiServerClientName);
     }
 
-    /// <param name="member">Whose client certificate is taken: every member's is as good. Where its key is on the member's host alone, one
-    /// is made for this host.</param>
-    /// <param name="replaceAuthority">True: the host's CA certificate is replaced, too.</param>
+    /// <param name="member">The member whose client certificate is copied; any member's certificate works. If the staging folder does not
+    /// have its key, a new certificate is issued for this host.</param>
+    /// <param name="replaceCa">Whether to replace a different CA certificate on the host too.</param>
     /// <returns>The certificate, and every member's answer.</returns>
-    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: its API server may use the etcd of another CA.</exception>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use
+    /// another etcd cluster.</exception>
     public async Task<(EtcdCertificateRenewal Renewed, IReadOnlyList<EtcdEndpointHealth> Answers)> RenewAsync(
-        EtcdMember member, CancellationToken cancellationToken, bool replaceAuthority = false)
+        EtcdMember member, CancellationToken cancellationToken, bool replaceCa = false)
     {
         StagedClient client = ClientOf(member);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
-            session, topology, client, Directory, replaceAuthority, new StepTools(log), cancellationToken);
+            session, topology, client, Directory, replaceCa, new StepTools(log), cancellationToken);
         if (_old is { } old && old.Path != files.CertFile)
         {
-            log.Warning($"{session.HostName}: its API server uses {old.Path}, not {files.CertFile}, which is new now.");
+            log.Warning($"{session.HostName}: the API server uses {old.Path}, not the renewed certificate {files.CertFile}.");
         }
 
         IReadOnlyList<EtcdEndpointHealth> answers = await QueryAsync(client, cancellationToken);
@@ -78,23 +82,30 @@ internal sealed class ClientRenewal(
         return (renewed, answers);
     }
 
-    /// <summary>Places the client's files where the host lacks them or has others. A certificate there that is right stays, where the
-    /// staging folder could only bring another one.</summary>
-    /// <exception cref="EtcdHostException"><c>ClientAuthorityDiffers</c>: its API server may use the etcd of another CA.</exception>
+    /// <summary>
+    /// Copies the client files that are missing or different on the host. A valid certificate on the host is kept if the staging folder has
+    /// no client key, because it could only be replaced by a newly issued one.
+    /// </summary>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use
+    /// another etcd cluster.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        // It is right by the CA that is there, which must be the members'.
+        // The certificate was validated against the CA on the host. The CA file is always passed, to check that it is the members' CA.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
-            session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceAuthority: false, new StepTools(log),
+            session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),
             cancellationToken);
     }
 
-    /// <summary>A member's client as the staging folder has it, or made for this host.</summary>
+    /// <summary>
+    /// Returns a member's client certificate from the staging folder, or issues one for this host if the key is not staged.
+    /// </summary>
     public StagedClient ClientOf(EtcdMember member)
-        => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Make(member);
+        => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Issue(member);
 
-    /// <summary>Asks every member from that host as a client, which needs no file there.</summary>
+    /// <summary>
+    /// Queries every member from the host with the given client certificate. The certificate does not need to be on the host.
+    /// </summary>
     public async Task<IReadOnlyList<EtcdEndpointHealth>> QueryAsync(StagedClient client, CancellationToken cancellationToken)
     {
         using EtcdClientCredentials credentials = CredentialsOf(client);
@@ -103,25 +114,25 @@ internal sealed class ClientRenewal(
         return [.. answers.Select(row => row with { StagingPath = stagingPath })];
     }
 
-    /// <summary>Refuses answers of members that do not serve the client.</summary>
-    /// <exception cref="EtcdClusterException"><c>ClientNotServed</c>.</exception>
+    /// <summary>Throws if any member did not give a healthy answer to the client.</summary>
+    /// <exception cref="EtcdClusterException"><c>ClientVerificationFailed</c>.</exception>
     public void RequireServed(IReadOnlyList<EtcdEndpointHealth> answers)
     {
         string why = string.Join("; ", answers.Where(row => !row.Healthy).Select(row => $"{row.Member}: {row.Error}"));
         if (why.Length > 0)
         {
-            throw new EtcdClusterException(EtcdError.ClientNotServed, session.HostName, why) { Subject = session.HostName };
+            throw new EtcdClusterException(EtcdError.ClientVerificationFailed, session.HostName, why) { Subject = session.HostName };
         }
     }
 
     private bool IsStaged(EtcdMember member)
         => _folder.Files.Exists(_folder.KeyPath(member, KubeadmCertificates.ApiServerClientName));
 
-    private StagedClient Make(EtcdMember member)
+    private StagedClient Issue(EtcdMember member)
     {
         CertificateProfile profile = KubeadmCertificates.LeafOf(topology, member, KubeadmCertificates.ApiServerClientName);
         using IssuingCa issuer = _folder.Ca.Issuer() ?? throw new EtcdCertificateException(
-            EtcdError.CertificateAuthorityKeyMissing, _folder.CaKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
+            EtcdError.CaKeyMissing, _folder.CaKeyPath, session.HostName, KubeadmCertificates.ApiServerClientName);
         DateTimeOffset now = clock.GetUtcNow();
         using PemWithKey made = CertificateFactory.CreateLeaf(profile, issuer, topology.KeyAlgorithm, now, topology.CertificateValidity);
         return new(

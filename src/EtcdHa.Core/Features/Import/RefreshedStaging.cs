@@ -5,8 +5,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>Updates a stale staging folder with what the hosts have now. Members' keys that no longer match are deleted. A CA key is
-/// never deleted, because this may be its only copy: it is renamed.</summary>
+/// <summary>
+/// Updates a stale staging folder from the hosts. Member keys that no longer match their certificates are deleted. A CA key is renamed
+/// instead of deleted, because the folder may hold its only copy.
+/// </summary>
 internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topology, ImportedCertificates found, Action<string> warn)
 {
     private readonly StagingFiles _files = folder.Files;
@@ -36,7 +38,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
             }
             else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.CaKeyPath)))
             {
-                // The host cannot confirm these certificates, and they may have been replaced too. The next command issues new ones.
+                // The host's certificates could not be read, and the staged copies may be outdated too. The next command issues new ones.
                 DeleteLeaves(member, folder.KeyPath);
                 DeleteLeaves(member, folder.CertificatePath);
             }
@@ -46,7 +48,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
     private string Ca => _files.ReadText(folder.CaCertificatePath)!;
 
     private IReadOnlyDictionary<string, string>? LeavesOf(EtcdMember member)
-        => found.OfMembers.GetValueOrDefault(member.Name) is { } leaves && leaves.ContainsKey(KubeadmCertificates.ServerName)
+        => found.MemberCertificates.GetValueOrDefault(member.Name) is { } leaves && leaves.ContainsKey(KubeadmCertificates.ServerName)
             ? leaves : null;
 
     private bool IsReplaced(EtcdMember member) => LeavesOf(member) is { } leaves && KubeadmCertificates.LeafNames.Any(
@@ -80,15 +82,15 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
     }
 
     private bool IsKeyOf(string certificate, string keyPath)
-        => folder.ReadPublicHalf(keyPath) is { } key && CertificateChecks.IsKeyOf(certificate, key);
+        => folder.ReadPublicKey(keyPath) is { } key && CertificateChecks.IsKeyOf(certificate, key);
 
     private void WriteCa()
     {
         // A rotation that was started from this folder needs its files to continue.
         var rotation = new StagedRotation(folder);
-        if (rotation.Begun is { } pass && (found.CaPem == Ca
+        if (rotation.CurrentPhase is { } pass && (found.CaPem == Ca
             || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)
-                && (pass == EtcdAuthorityPass.Trust || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
+                && (pass == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
         {
             warn("A CA rotation from this staging folder is unfinished, so its CA files were kept. Run Update-EtcdCertificateAuthority.");
             return;
@@ -111,7 +113,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
         }
 
         _files.WriteText(folder.CaCertificatePath, found.CaPem);
-        rotation.Forget();
+        rotation.DeleteFiles();
     }
 
     private void Retire(string name)

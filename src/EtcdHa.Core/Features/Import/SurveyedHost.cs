@@ -7,9 +7,11 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>A host that a stale topology leads to. It may hold a member of this cluster, a member of another cluster, or nothing.</summary>
+/// <summary>
+/// A host that was found through a stale topology. It may hold a member of this cluster, a member of another cluster, or nothing.
+/// </summary>
 /// <param name="Via">The member whose address and SSH settings reached the host.</param>
-/// <param name="Files">The manifest, also of a stopped member, and the settings. The manifest is empty if there is none.</param>
+/// <param name="Files">The manifest and the settings, even if the member is stopped. The manifest is empty if the host has none.</param>
 /// <param name="Certificates">The certificates on the host, by kubeadm's base names.</param>
 internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnlyDictionary<string, string> Certificates)
 {
@@ -21,7 +23,7 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
 
     public bool IsEtcdRunning { get; init; }
 
-    public AppliedDecisions Decisions { get; init; } = AppliedDecisions.None;
+    public AppliedSettings Decisions { get; init; } = AppliedSettings.None;
 
     /// <summary>The host's kubeadmcfg.yaml; null if it is missing or invalid.</summary>
     public KubeadmEtcdConfig? Config { get; init; }
@@ -31,12 +33,12 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
     public string? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
     /// <summary>Inspects a host and changes nothing.</summary>
-    public static async Task<SurveyedHost> AtAsync(
+    public static async Task<SurveyedHost> InspectAsync(
         HostSession session, EtcdTopology topology, EtcdMember via, CancellationToken cancellationToken)
     {
         HostQuery<HostEtcd> query = HostEtcd.Query(topology, via);
         HostQuery<IReadOnlyDictionary<string, string>> texts = MemberFacts.TextsOf([MemberSteps.KubeadmConfigPath]);
-        HostQuery<AppliedDecisions> decisions = AppliedDecisions.Query(topology);
+        HostQuery<AppliedSettings> decisions = AppliedSettings.Query(topology);
         HostAnswer answer = await session.QueryAsync([query, texts, decisions], cancellationToken);
         HostEtcd etcd = answer.Of(query);
         string ca = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
@@ -54,7 +56,7 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
         };
     }
 
-    /// <summary>True if the host trusts one of the CAs in a PEM text.</summary>
+    /// <summary>Checks whether the host trusts one of the CAs in a PEM text.</summary>
     public bool Trusts(string? cas)
         => Pem.Certificates(Ca ?? "").Any(own => Pem.Certificates(cas ?? "").Any(other => own.SequenceEqual(other)));
 

@@ -6,13 +6,15 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>What the staging folder holds and lacks, for a plan. Looking writes nothing; making it is what the cmdlets of the single steps
-/// do.</summary>
+/// <summary>
+/// The staging folder's part of a plan: the files that exist and the steps that create the missing files. Inspection writes nothing. The
+/// steps use the same code as the single-step cmdlets.
+/// </summary>
 internal sealed record StagedPlan(
     IReadOnlyList<WorkstationStep> Steps, IReadOnlyDictionary<string, StagedMemberPlan> Members, IReadOnlyList<string> Warnings)
 {
-    /// <exception cref="EtcdCertificateException">What is there is wrong or has expired.</exception>
-    public static StagedPlan Look(
+    /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or has expired.</exception>
+    public static StagedPlan Inspect(
         EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, DateTimeOffset now, KeyPool? keys)
     {
         var folder = new StagingFolder(stagingPath) { Keys = keys };
@@ -21,7 +23,7 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // The first cluster ID is recorded outside plans, so a copy that lacks it, or already has it, needs no step for that.
+            // The first cluster ID is recorded outside of plans, so a staged topology that differs only in having an ID needs no step.
             StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
                 && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
@@ -29,7 +31,7 @@ internal sealed record StagedPlan(
             ca is not null ? null
                 : new("Create certificate authority", null, folder.CaCertificatePath, EtcdChange.Created, "absent, with a new key")
                 {
-                    MakeAsync = (time, token) => folder.Ca.EnsureAsync(topology, time, token),
+                    ApplyAsync = (time, token) => folder.Ca.EnsureAsync(topology, time, token),
                 },
             .. members.Zip(missing, (m, names) => Certificates(topology, m, folder, names)),
         ];
@@ -37,7 +39,7 @@ internal sealed record StagedPlan(
             [.. steps.OfType<WorkstationStep>()],
             members.Select((m, i) => new StagedMemberPlan(m, configs[i], Files(m, missing[i]))).ToDictionary(m => m.Member.Name),
             ca is null ? []
-                : [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. Ending(folder, members, now)]);
+                : [.. CertificateChecks.CaWarnings(ca, topology.CertificateValidity, now), .. ExpiryWarnings(folder, members, now)]);
 
         IReadOnlyList<PlannedFile> Files(EtcdMember member, IReadOnlyList<string> missing)
         {
@@ -48,11 +50,11 @@ internal sealed record StagedPlan(
                 .ToDictionary(f => f.RelativePath, f => f.Content);
             if (ca is not null && all.Any(f => f == KubeadmCertificates.CaCertificateFile && IsMissing(f)))
             {
-                // The member's copy is still to be made, and known already.
+                // The member's copy of the CA certificate does not exist yet, but its content is already known.
                 staged[KubeadmCertificates.CaCertificateFile] = folder.Files.Read(folder.CaCertificatePath);
             }
 
-            // Without the cast null is an empty file.
+            // Without the cast, null would convert to an empty ReadOnlyMemory, which means an empty file.
             return
             [
                 .. all.Select(f => new PlannedFile(
@@ -61,22 +63,22 @@ internal sealed record StagedPlan(
         }
     }
 
-    /// <summary>Begins to make the keys of a staging folder that has no certificates yet.</summary>
+    /// <summary>Starts generating keys in the background if the staging folder has no certificates yet.</summary>
     public static KeyPool? BeginKeys(EtcdTopology topology, int members, string stagingPath)
         => new StagingFolder(stagingPath).HasCertificates
             ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
 
-    // The hosts have the same ones, or get them by the plan.
-    private static IEnumerable<string> Ending(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)
+    // Warn about staged certificates that expire soon: the hosts already have them or will get them from the plan.
+    private static IEnumerable<string> ExpiryWarnings(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)
     {
         (string Name, DateTimeOffset? End)[] ending =
         [
             .. members.SelectMany(_ => KubeadmCertificates.LeafNames, (m, name) => (Member: m, Path: folder.CertificatePath(m, name), name))
                 .Select(c => ($"{c.Member} {c.name}", folder.Files.ReadText(c.Path) is { } pem ? CertificateChecks.NotAfterOf(pem) : null))
-                .Where(c => c.Item2 < now + CertificateReview.Month),
+                .Where(c => c.Item2 < now + CertificateReview.ExpiryWarningPeriod),
         ];
         return ending.Length == 0 ? []
-            : [$"Certificates end within 30 days, the first {CertificateChecks.Time(ending.Min(c => c.End)!.Value)}: "
+            : [$"Certificates expire within 30 days, the first on {CertificateChecks.Time(ending.Min(c => c.End)!.Value)}: "
                 + $"{string.Join(", ", ending.Select(c => c.Name))}. Update-EtcdCertificate -Within 30d renews them without a restart."];
     }
 
@@ -91,7 +93,7 @@ internal sealed record StagedPlan(
             {
                 Before = before,
                 After = after,
-                MakeAsync = (_, _) => Task.FromResult(folder.Files.WriteText(path, after)),
+                ApplyAsync = (_, _) => Task.FromResult(folder.Files.WriteText(path, after)),
             };
     }
 
@@ -106,26 +108,28 @@ internal sealed record StagedPlan(
                 isNew ? "absent" : "absent: " + string.Join(", ", names))
             {
                 IsIndependent = true,
-                MakeAsync = (time, token) => folder.Certificates(topology, member, time).EnsureAsync(CertificateReplacement.None, token),
+                ApplyAsync = (time, token) => folder.Certificates(topology, member, time).EnsureAsync(CertificateReplacement.None, token),
             };
     }
 }
 
-/// <summary>Something to be made in the staging folder.</summary>
+/// <summary>A step that writes a file or certificates to the staging folder.</summary>
 internal sealed record WorkstationStep(string Action, EtcdMember? Member, string Target, EtcdChange Change, string Reason)
 {
-    /// <summary>A text file's content now; null when it is not there, or is no text.</summary>
+    /// <summary>The current content of a text file; null if the file does not exist or the target is not a text file.</summary>
     public string? Before { get; init; }
 
-    /// <summary>A text file's content then; null when it is no text.</summary>
+    /// <summary>The planned content of a text file; null if the target is not a text file.</summary>
     public string? After { get; init; }
 
-    /// <summary>Makes it at the time given, as the cmdlet of the single step does: it looks again and makes only what is missing.</summary>
-    public required Func<DateTimeOffset, CancellationToken, Task> MakeAsync { get; init; }
+    /// <summary>
+    /// Runs the step with the given current time. Like the single-step cmdlet, it checks the folder again and creates only missing files.
+    /// </summary>
+    public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 
-    /// <summary>True when it needs nothing but what other steps make before it: all such are made at the same time.</summary>
+    /// <summary>Whether the step can run in parallel with other independent steps, after all remaining steps have finished.</summary>
     public bool IsIndependent { get; init; }
 }
 
-/// <summary>What goes to a member's host.</summary>
+/// <summary>The staged files to copy to a member's host.</summary>
 internal sealed record StagedMemberPlan(EtcdMember Member, string KubeadmConfig, IReadOnlyList<PlannedFile> Pki);

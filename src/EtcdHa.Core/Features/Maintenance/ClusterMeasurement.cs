@@ -6,14 +6,14 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Reads the members' metrics, each through its host's SSH connection: the port is open on the host only.</summary>
+/// <summary>Reads each member's metrics through an SSH tunnel, because the metrics port is reachable only from the member's host.</summary>
 internal static class ClusterMeasurement
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Quarter = TimeSpan.FromMinutes(15);
 
-    /// <param name="interval">Time to measure; zero: what was counted since each etcd's start.</param>
-    /// <param name="failed">Told of a member that cannot be read; it has no rows.</param>
+    /// <param name="interval">How long to measure. Zero uses the totals since each member started.</param>
+    /// <param name="failed">Receives each member whose metrics cannot be read. Such a member has no rows in the result.</param>
     public static async Task<IReadOnlyList<EtcdMeasurement>> RunAsync(
         EtcdTopology topology, IReadOnlyList<EtcdMember> members, ClusterHosts hosts, TimeSpan interval,
         Action<EtcdMember, Exception> failed, TimeProvider clock, CancellationToken cancellationToken)
@@ -31,7 +31,7 @@ internal static class ClusterMeasurement
             .DistinctBy(m => m.Id).ToDictionary(m => m.Id, m => m.Name);
         return [.. members.Zip(pages).SelectMany(m => m.Second is null ? [] : Rows(topology, m.First, m.Second, names))];
 
-        Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> tell) => Task.WhenAll(members.Select(async (member, i) =>
+        Task<MetricsPage?[]> ReadAllAsync(Action<EtcdMember, Exception> report) => Task.WhenAll(members.Select(async (member, i) =>
         {
             try
             {
@@ -39,15 +39,17 @@ internal static class ClusterMeasurement
             }
             catch (EtcdHaException e)
             {
-                tell(member, e);
+                report(member, e);
                 return null;
             }
         }));
     }
 
-    /// <summary>What a page says, with the limits of etcd's documentation: FAQ (disks), and the alerts of etcd's own monitoring
-    /// mixin.</summary>
-    /// <param name="names">The members' names by their IDs.</param>
+    /// <summary>
+    /// Converts one member's metrics into measurements. The limits come from etcd's FAQ (for disks) and from the alerts in etcd's
+    /// monitoring mixin.
+    /// </summary>
+    /// <param name="names">The member names, by member ID.</param>
     public static IEnumerable<EtcdMeasurement> Rows(
         EtcdTopology topology, EtcdMember member, MetricsPage page, IReadOnlyDictionary<string, string> names)
     {
@@ -55,8 +57,8 @@ internal static class ClusterMeasurement
         double? size = page.Gauge("etcd_mvcc_db_total_size_in_bytes") ?? page.Gauge("etcd_debugging_mvcc_db_total_size_in_bytes");
         (EtcdMetric Metric, double? Value, double? Limit, string Unit, string Peer)[] all =
         [
-            (EtcdMetric.LogSync, page.Percentile99("etcd_disk_wal_fsync_duration_seconds"), 0.01, "s", ""),
-            (EtcdMetric.DatabaseCommit, page.Percentile99("etcd_disk_backend_commit_duration_seconds"), 0.025, "s", ""),
+            (EtcdMetric.WalFsync, page.Percentile99("etcd_disk_wal_fsync_duration_seconds"), 0.01, "s", ""),
+            (EtcdMetric.BackendCommit, page.Percentile99("etcd_disk_backend_commit_duration_seconds"), 0.025, "s", ""),
             .. page.Labels(RoundTrip + "_bucket", "To").Select(id => (
                 EtcdMetric.PeerRoundTrip, page.Percentile99(RoundTrip, $"To=\"{id}\","), (double?)0.15, "s",
                 names.GetValueOrDefault(id, id))),
@@ -77,8 +79,8 @@ internal static class ClusterMeasurement
             Unit = m.Unit,
         });
 
-        // On average; a shorter time says what it counted.
-        double? InQuarter(string name) => page.Count(name) * (page.Counted > Quarter ? Quarter / page.Counted.Value : 1);
+        // Returns the average count per 15 minutes. A count over a shorter time is not extrapolated.
+        double? InQuarter(string name) => page.Count(name) * (page.CountedPeriod > Quarter ? Quarter / page.CountedPeriod.Value : 1);
     }
 
     private static async Task<MetricsPage> ReadAsync(
@@ -102,7 +104,7 @@ internal static class ClusterMeasurement
             && !cancellationToken.IsCancellationRequested)
         {
             throw new EtcdClusterException(
-                e, EtcdError.EtcdMetricsUnread, member.Name, url, e.GetBaseException().Message)
+                e, EtcdError.MetricsUnavailable, member.Name, url, e.GetBaseException().Message)
             { Subject = member };
         }
     }

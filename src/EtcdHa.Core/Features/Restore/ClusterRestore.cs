@@ -29,7 +29,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private RestoreRevisions? _revisions;
     private EtcdQuorum? _verified;
 
-    /// <exception cref="EtcdClusterException"><c>ClusterNameWrong</c>, <c>SnapshotNotFit</c>, <c>HostMayServe</c>,
+    /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c>,
     /// <c>RestoreWithoutQuorum</c>.</exception>
     public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
@@ -53,50 +53,52 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
     }
 
-    /// <exception cref="EtcdClusterException"><c>EtcdStillServes</c>, <c>EtcdMayServe</c>: there is, or could be, a quorum.
-    /// <c>SurvivorWithoutData</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>: the cluster has a quorum, or could regain one.
+    /// <c>SurvivorDataMissing</c>.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdQuorum now = (await quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
         if (now.HasQuorum == true)
         {
-            throw new EtcdClusterException(EtcdError.EtcdStillServes, context.Topology) { Subject = now };
+            throw new EtcdClusterException(EtcdError.ClusterHasQuorum, context.Topology) { Subject = now };
         }
 
-        // Members that are only stopped would form a quorum once they run.
-        EtcdMember[] able = DataGroup.Largest(state.Open.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Data);
+        // Stopped members that still have their data would form a quorum if they were started.
+        EtcdMember[] able = DataGroup.Largest(state.Pending.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Data);
         if (able.Length > context.Topology.Members.Count / 2)
         {
-            throw new EtcdClusterException(EtcdError.EtcdMayServe, string.Join(", ", able.AsEnumerable())) { Subject = now };
+            throw new EtcdClusterException(EtcdError.QuorumRecoverable, string.Join(", ", able.AsEnumerable())) { Subject = now };
         }
 
         if (state.Source.Survivor is { } survivor && state.MarkOf(survivor)?.HasFile != true
             && state.Hosts.GetValueOrDefault(survivor.Name)?.Data.Metadata is null)
         {
-            throw new EtcdClusterException(EtcdError.SurvivorWithoutData, survivor.Name) { Subject = survivor };
+            throw new EtcdClusterException(EtcdError.SurvivorDataMissing, survivor.Name) { Subject = survivor };
         }
     }
 
-    public Phase Preflight(RestoreState state) => InstallPhase.Preflight(context, Install(state.Desired, state.Open), anyData: true);
+    public Phase Preflight(RestoreState state) => InstallPhase.Preflight(context, Install(state.Desired, state.Pending), anyData: true);
 
     public Task RequireInstallableAsync(RestoreState state, CancellationToken cancellationToken)
         => InstallPhase.RequireSameCaAsync(context, Install(state.Desired, state.Members), cancellationToken);
 
-    /// <summary>Finds what would keep a host from building its data, while the survivor still runs.</summary>
+    /// <summary>
+    /// Records the restore on each host and checks that it has a usable restore tool, before the surviving member is stopped.
+    /// </summary>
     public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
-        await ForEachAsync(state, state.Open, async (session, target, restorer, token) =>
+        await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
             await restorer.MarkAsync(IdOf(state.Source, state.Desired), revisions, token);
             RestoreTool tool = await RestoreTool.FindAsync(session, target, context.Log, token);
-            _tools[target.Member.Name] = tool.CanRaiseRevision || request.MayKeepRevision
+            _tools[target.Member.Name] = tool.CanBumpRevision || request.MayKeepRevision
                 ? tool
-                : throw new EtcdHostException(EtcdError.RestoreKeepsRevision, target.HostName, tool.Program) { Subject = target.Member };
+                : throw new EtcdHostException(EtcdError.RevisionBumpUnsupported, target.HostName, tool.Program) { Subject = target.Member };
         }, cancellationToken);
-        if (_tools.Values.Any(tool => !tool.CanRaiseRevision))
+        if (_tools.Values.Any(tool => !tool.CanBumpRevision))
         {
-            context.Events.Warning("Revisions are not raised: a client that saw the old cluster may take new data for what it knows.");
+            context.Events.Warning("The revision is not bumped. Clients of the old cluster may mistake new data for their cached data.");
         }
     }
 
@@ -107,7 +109,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         EtcdMember survivor = state.Source.Survivor!;
         await RequireStoppableAsync(state, cancellationToken);
-        await StopAsync(state, state.Open.Where(m => m != survivor), cancellationToken);
+        await StopAsync(state, state.Pending.Where(m => m != survivor), cancellationToken);
         await ForEachAsync(state, [survivor], async (session, target, restorer, token) =>
         {
             await StopAsync(session, target, token);
@@ -121,7 +123,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         RestoreSource here = state.Source;
         if (here.Survivor is { } survivor)
         {
-            context.Events.Progress(survivor, "Checking its data");
+            context.Events.Progress(survivor, "Checking the member's data");
             RemoteFile kept = await RemoteFile.OfAsync(
                 await context.Hosts.OpenAsync(survivor, cancellationToken), SnapshotPathOf(state), cancellationToken);
             here = await here.FetchAsync(kept, context.StagingPath, cancellationToken);
@@ -130,11 +132,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await using FileStream? fetched = state.Source.File is null ? here.File : null;
         EtcdSnapshot content = here.Content!;
         RemoteFile file = RemoteFile.Of(here.File!, content.Sha256);
-        await ForEachAsync(state, state.Open, async (session, target, restorer, token) =>
+        await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
-            context.Events.Progress(target.Member, "Building its new data");
-            await restorer.KeepOnlyOfAsync(file, token);
-            RestoreMark? mark = await session.QueryAsync(RestoreMark.Query(state.Desired), token);
+            context.Events.Progress(target.Member, "Building the new data directory");
+            await restorer.DeleteStaleFilesAsync(file, token);
+            RestoreRecord? mark = await session.QueryAsync(RestoreRecord.Query(state.Desired), token);
             if (mark is { IsReady: true })
             {
                 return;
@@ -146,18 +148,18 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             }
 
             RestoreTool tool = _tools[target.Member.Name];
-            long raiseBy = tool.CanRaiseRevision ? revisions.RaiseOf(content.Revision ?? 0) : 0;
-            await restorer.MakeAsync(tool, raiseBy, hasChecksum: content.Findings.Count == 0, token);
+            long raiseBy = tool.CanBumpRevision ? revisions.BumpFor(content.Revision ?? 0) : 0;
+            await restorer.BuildAsync(tool, raiseBy, hasChecksum: content.Findings.Count == 0, token);
         }, cancellationToken);
     }
 
     public async Task SwapDataAsync(RestoreState state, CancellationToken cancellationToken)
     {
         await RequireStoppableAsync(state, cancellationToken);
-        await ForEachAsync(state, state.Open, async (session, target, restorer, token) =>
+        await ForEachAsync(state, state.Pending, async (session, target, restorer, token) =>
         {
             await StopAsync(session, target, token);
-            await restorer.PutAsync(token);
+            await restorer.SwapAsync(token);
         }, cancellationToken);
     }
 
@@ -202,18 +204,18 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             : await HostDatabase.PositionAsync(
                 context.Hosts, state.Members.MaxBy(m => state.MarkOf(m) is not null)!, SnapshotPathOf(state), cancellationToken);
         await context.OnHostsAsync(
-            state.Members, (_, session, token) => RestoreMark.RemoveFolderAsync(session, restored, token), cancellationToken);
-        long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).Newest;
+            state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
+        long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).LatestRevision;
 
-        // The backup comes after the revision was read, because it writes its record to etcd.
+        // Take the backup after reading the revision, because the backup writes a record to etcd.
         if (restored.BackupSchedule is not null)
         {
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
         }
 
-        bool hadStarted = state.Open.Length == 0 && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true });
+        bool hadStarted = state.Pending.Length == 0 && state.Members.Any(m => state.MarkOf(m) is { HasStarted: true });
         long written = hadStarted && position?.Revision is { } old
-            ? revision - old - (revision >= revisions.First ? revisions.RaiseOf(old) : 0)
+            ? revision - old - (revision >= revisions.First ? revisions.BumpFor(old) : 0)
             : 0;
         if (written > 0)
         {
@@ -240,28 +242,28 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     public ValueTask DisposeAsync() => _snapshot?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>Proves that the cluster's own list has the members that were planned, as voters, and no others.</summary>
-    /// <exception cref="EtcdClusterException"><c>RestoredMembersDiffer</c>.</exception>
+    /// <summary>Verifies that etcd's member list contains exactly the planned members, all as voters.</summary>
+    /// <exception cref="EtcdClusterException"><c>RestoreMemberListMismatch</c>.</exception>
     internal static void RequirePlanned(EtcdQuorum found)
     {
         EtcdTopology desired = found.Topology;
         string planned = List(desired.Members.Select(m => $"{EtcdIds.Hex(EtcdIds.MemberId(desired, m))}={m.PeerUrl(desired)}"));
         string listed = List(found.Members.Select(m => $"{m.Id}={string.Join(',', m.PeerUrls)}{(m.IsLearner ? " (learner)" : "")}"));
-        if (!found.IsListKnown || listed != planned)
+        if (!found.IsMemberListKnown || listed != planned)
         {
             throw new EtcdClusterException(
-                EtcdError.RestoredMembersDiffer, desired, found.IsListKnown ? listed : "?", planned)
+                EtcdError.RestoreMemberListMismatch, desired, found.IsMemberListKnown ? listed : "?", planned)
             { Subject = found };
         }
 
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
     }
 
-    // The image is part of it, because another version of etcd may raise revisions where the first could not.
+    // The restore ID includes the image, because one etcd version may be able to bump the revision while another cannot.
     private static string IdOf(RestoreSource source, EtcdTopology desired)
         => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
-    // With its ID known beforehand, a member that loses its data later does not bootstrap a cluster of its own.
+    // Computes the cluster ID in advance, so that a member that later loses its data does not bootstrap a separate cluster.
     private static EtcdTopology Bootstrapped(EtcdTopology topology, string token)
     {
         EtcdTopology founding = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
@@ -271,9 +273,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     // Returns null if there is no interrupted restore of the same source that can be resumed.
     private static RestoreState? Resumed(RestoreState state)
     {
-        RestoreMark[] marks =
+        RestoreRecord[] marks =
         [
-            .. state.Hosts.Values.Select(host => host.Mark).OfType<RestoreMark>()
+            .. state.Hosts.Values.Select(host => host.Mark).OfType<RestoreRecord>()
                 .Where(mark => mark.Source == IdOf(state.Source, Bootstrapped(state.Desired, mark.Token))),
         ];
         if (marks.Length == 0)
@@ -281,23 +283,24 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return null;
         }
 
-        // Once members have run with the new data, a member that lost it must not get older data under the same ID.
+        // Do not resume once members have run with the new data: a member that lost that data must not get older data under the same
+        // cluster ID.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
-        return hasRun && resumed.Open.Length > 0 ? null : resumed;
+        return hasRun && resumed.Pending.Length > 0 ? null : resumed;
     }
 
-    private static string SnapshotPathOf(RestoreState state) => UnixPath.Join(RestoreMark.Folder(state.Desired), "snapshot.db");
+    private static string SnapshotPathOf(RestoreState state) => UnixPath.Join(RestoreRecord.Folder(state.Desired), "snapshot.db");
 
     private RestoreSource OpenSource(CancellationToken cancellationToken)
     {
         EtcdTopology topology = context.Topology;
         if (request.ClusterName != topology.ToString())
         {
-            throw new EtcdClusterException(EtcdError.ClusterNameWrong, request.ClusterName, topology) { Subject = topology };
+            throw new EtcdClusterException(EtcdError.ClusterNameMismatch, request.ClusterName, topology) { Subject = topology };
         }
 
-        // The API servers trust the existing CA. A new one would lock them out.
+        // Require the existing CA. The API servers trust it, and a new CA would lock them out.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
         _snapshot = request.SnapshotPath is { } path ? File.OpenRead(path) : null;
         RestoreSource source = _snapshot is not null ? RestoreSource.Of(_snapshot, topology, request, cancellationToken)
@@ -320,10 +323,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             topology.Members,
             async (member, token) =>
             {
-                context.Events.Progress(member, "Looking");
+                context.Events.Progress(member, "Inspecting");
                 HostSession session = await context.Hosts.OpenAsync(member, token);
                 HostQuery<DataDirectoryState> data = DataDirectoryState.Query(topology, member);
-                HostQuery<RestoreMark?> mark = RestoreMark.Query(topology);
+                HostQuery<RestoreRecord?> mark = RestoreRecord.Query(topology);
                 HostQuery<MemberState> state = MemberState.Query(topology, member, KubeletOptions.Of(topology, member));
                 HostAnswer answer = await session.QueryAsync([data, mark, state], token);
                 found[member.Name] = new(answer.Of(data), answer.Of(mark), answer.Of(state));
@@ -332,7 +335,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         string[] unnamed = [.. silent.Keys.Except(request.LostMembers).Order(StringComparer.Ordinal)];
         string why = string.Join("; ", unnamed.Select(name => silent[name].TrimEnd('.')));
         return unnamed.Length == 0 ? found
-            : throw new EtcdClusterException(EtcdError.HostMayServe, string.Join(", ", unnamed), why) { Subject = topology };
+            : throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why) { Subject = topology };
     }
 
     // Observes again just before members are stopped, because the quorum may have come back during the upload.
@@ -340,7 +343,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         RestoreState now = state with { Hosts = await ObserveHostsAsync(state.Desired, cancellationToken) };
         await RequireQuorumLostAsync(now, cancellationToken);
-        EtcdMember[] running = [.. state.Open.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).MayRun)];
+        EtcdMember[] running = [.. state.Pending.Where(m => now.Hosts.GetValueOrDefault(m.Name, state.Hosts[m.Name]).MayRun)];
         if (running.Length > 0)
         {
             await quorumGuard.WaitUntilSafeToStopAsync(running, cancellationToken);
@@ -353,10 +356,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken);
     }
 
-    // The first call is before the data is swapped, unless an interrupted run has recorded the revisions.
+    // The result is cached. The first call must happen before the data is swapped, unless an interrupted run has recorded the revisions.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
-        return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreMark>().FirstOrDefault()?.Revisions
+        return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions
             ?? RestoreRevisions.After(await NewestKnownAsync(), context.Clock.GetUtcNow());
 
         async Task<long> NewestKnownAsync()
@@ -367,7 +370,7 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
     }
 
-    // A snapshot has the alarms that were on, raised by members that are no more: with NOSPACE the cluster would take no write.
+    // A snapshot contains the alarms of the old members, which no longer exist. With NOSPACE, the restored cluster would reject writes.
     private async Task DisarmAsync(EtcdTopology desired, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
@@ -383,10 +386,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         long quota = armed.DbSizeQuota ?? EtcdQuota.Of(desired, armed.Member!);
         if (armed.DbSize >= quota)
         {
-            throw new EtcdClusterException(EtcdError.RestoredWithoutSpace, desired, alarms, armed.DbSize, quota) { Subject = desired };
+            throw new EtcdClusterException(EtcdError.RestoreQuotaExceeded, desired, alarms, armed.DbSize, quota) { Subject = desired };
         }
 
-        context.Events.Warning($"The snapshot had the alarm {alarms}. It is disarmed, as the data has room.");
+        context.Events.Warning($"The snapshot contains the alarm {alarms}. Disarming it, because the database is below its quota.");
         foreach ((string id, EtcdAlarmKind alarm)
             in await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
         {

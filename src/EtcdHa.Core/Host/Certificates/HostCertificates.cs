@@ -7,14 +7,16 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Certificates;
 
-/// <summary>The certificates of etcd on a host, of a member or of an API server. Needs neither etcd nor a quorum, and of private keys the
-/// host tells the public half alone.</summary>
-internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertificate place)
+/// <summary>
+/// Inspects the etcd certificates of a member or an API server on its host. Needs neither a running etcd nor a quorum. Private keys stay on
+/// the host; only their public keys are read.
+/// </summary>
+internal sealed class HostCertificates(CertificateReview review, EtcdCertificateStatus place)
 {
     private const int OthersRead = 0x3F;
     private const int OthersWrite = 0x12;
 
-    // A file may hold a key, too: blocks with one are cut out before anything leaves the host.
+    // A certificate file may also contain a private key. Key blocks are removed before any content leaves the host.
     private const string Function = """
         blocks() {
             printf 'blocks|%s\n' "$({
@@ -24,15 +26,15 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
 
         """;
 
-    // From which address the host reaches another.
+    // Prints the source address that the host uses to reach another address.
     private const string SourceFunction = """
         source_to() { ip -o route get "$1" 2>/dev/null | sed -n 's/.* src \([^ ]*\).*/source|\1/p'; }
 
         """;
 
-    /// <summary>What all certificates of a host have in common.</summary>
-    /// <param name="member">Null: a host of the control plane.</param>
-    public static EtcdFoundCertificate PlaceOf(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
+    /// <summary>Returns a result template with the fields that all certificates of a host share.</summary>
+    /// <param name="member">The member; null for a control plane host.</param>
+    public static EtcdCertificateStatus TemplateFor(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
     {
         Topology = topology,
         Member = member,
@@ -42,7 +44,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         Path = "",
     };
 
-    /// <summary>The page's files of a member, or those its etcd was told to use.</summary>
+    /// <summary>Inspects a member's certificates at the paths in its etcd flags, or else at the paths in the kubeadm guide.</summary>
     public async Task<ObservedCertificates> OfMemberAsync(HostSession session, CancellationToken cancellationToken)
     {
         (EtcdTopology topology, EtcdMember member) = (place.Topology, place.Member!);
@@ -65,8 +67,10 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         };
     }
 
-    /// <summary>Those of an API server, by its manifest or else in the control plane's certificates directory.</summary>
-    public async Task<IReadOnlyList<EtcdFoundCertificate>> OfApiServerAsync(HostSession session, CancellationToken cancellationToken)
+    /// <summary>
+    /// Inspects an API server's etcd certificates at the paths in its manifest, or else in the control plane's certificates directory.
+    /// </summary>
+    public async Task<IReadOnlyList<EtcdCertificateStatus>> OfApiServerAsync(HostSession session, CancellationToken cancellationToken)
         => (await ObserveAsync(
             session,
             [HostApiServer.Query],
@@ -74,16 +78,16 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             _ => null,
             cancellationToken)).Seen.Rows;
 
-    // One round trip where the files are in kubeadm's places, which the host tells with them; a second one where they are not.
+    // The first round trip reads kubeadm's default paths and the configured paths' names. A second one is needed only if they differ.
     private async Task<(ObservedCertificates Seen, HostAnswer First)> ObserveAsync(
         HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer?, IReadOnlyList<CertificateFile>> filesOf,
         Func<string, CertificateProfile?> profileOf, CancellationToken cancellationToken)
     {
         IReadOnlyList<CertificateFile> files = filesOf(null);
         HostAnswer first = await session.QueryAsync([.. queries, Query(files)], cancellationToken);
-        IReadOnlyList<CertificateFile> told = filesOf(first);
-        HostAnswer answer = told.SequenceEqual(files) ? first : await session.QueryAsync([Query(told)], cancellationToken);
-        return (Read(answer, told, profileOf), first);
+        IReadOnlyList<CertificateFile> reported = filesOf(first);
+        HostAnswer answer = reported.SequenceEqual(files) ? first : await session.QueryAsync([Query(reported)], cancellationToken);
+        return (Read(answer, reported, profileOf), first);
     }
 
     private static HostQuery Query(IReadOnlyList<CertificateFile> files)
@@ -106,14 +110,14 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
 
         Dictionary<string, string> texts = files.Zip(blocks).DistinctBy(f => f.First.Path)
             .ToDictionary(f => f.First.Path, f => Encoding.UTF8.GetString(Convert.FromBase64String(f.Second)), StringComparer.Ordinal);
-        List<EtcdFoundCertificate> rows = [];
+        List<EtcdCertificateStatus> rows = [];
         foreach (CertificateFile file in files)
         {
-            EtcdFoundCertificate row = place with { Name = file.Name, Path = file.Path };
+            EtcdCertificateStatus row = place with { Name = file.Name, Path = file.Path };
             string? key = file.KeyPath is null ? null : keys.Dequeue();
             PathState found = answer.State.Paths[file.Path];
             rows.Add(found.Kind == PathKind.Absent
-                ? row with { Findings = [new(EtcdCertificateState.Missing, "not there")] }
+                ? row with { Findings = [new(EtcdCertificateState.Missing, "missing")] }
                 : WithFiles(
                     review.Of(row, texts[file.Path], file.CaPath is { } ca ? texts[ca] : null, profileOf(file.Name)),
                     file, answer.State.Paths, texts[file.Path], key));
@@ -122,14 +126,15 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         return new(rows, string.Concat(files.Where(f => f.CaPath is null).Select(f => texts[f.Path])));
     }
 
-    /// <param name="publicHalf">What the host told of the key: nothing where it has no openssl; null: there is none to look at.</param>
-    private static EtcdFoundCertificate WithFiles(
-        EtcdFoundCertificate row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, string? publicHalf)
+    /// <param name="publicHalf">The public key that the host reported; empty if the host has no openssl, null if there is no key to
+    /// check.</param>
+    private static EtcdCertificateStatus WithFiles(
+        EtcdCertificateStatus row, CertificateFile file, IReadOnlyDictionary<string, PathState> paths, string text, string? publicHalf)
     {
         PathState certificate = paths[file.Path];
         PathState key = file.KeyPath is null ? PathState.Absent : paths[file.KeyPath];
         string? wrongKey = publicHalf is null || row.Sha256 is null ? null
-            : key.Kind == PathKind.Absent ? "is not there"
+            : key.Kind == PathKind.Absent ? "is missing"
             : publicHalf.Length == 0 ? null
             : publicHalf == MemberFilesInspection.Unreadable ? "cannot be read as an unencrypted private key"
             : CertificateChecks.IsKeyOf(text, CertificateKey.FromPublicKeyInfo(Convert.FromBase64String(publicHalf))) ? null
@@ -137,24 +142,24 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
         EtcdCertificateFinding?[] findings =
         [
             wrongKey is null ? null : new(EtcdCertificateState.KeyMismatch, $"its key {file.KeyPath} {wrongKey}"),
-            IsOpen(key, OthersRead) ? new(EtcdCertificateState.WeakMode, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}") : null,
-            IsOpen(certificate, OthersWrite)
-                ? new(EtcdCertificateState.WeakMode, $"its mode is {StepChange.Octal(certificate.Mode)}") : null,
+            IsAccessibleToOthers(key, OthersRead) ? new(EtcdCertificateState.InsecurePermissions, $"mode of {file.KeyPath} is {StepChange.Octal(key.Mode)}") : null,
+            IsAccessibleToOthers(certificate, OthersWrite)
+                ? new(EtcdCertificateState.InsecurePermissions, $"its mode is {StepChange.Octal(certificate.Mode)}") : null,
         ];
         return row with
         {
-            HasItsKey = wrongKey is not null ? false : publicHalf is { Length: > 0 } && row.Sha256 is not null ? true : null,
+            HasMatchingKey = wrongKey is not null ? false : publicHalf is { Length: > 0 } && row.Sha256 is not null ? true : null,
             Owner = certificate.Owner,
             Mode = StepChange.Octal(certificate.Mode),
             Findings = [.. row.Findings, .. findings.OfType<EtcdCertificateFinding>()],
         };
     }
 
-    // A link's own mode says nothing.
-    private static bool IsOpen(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
+    // Only regular files are checked, because the mode of a symbolic link is meaningless.
+    private static bool IsAccessibleToOthers(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
 
-    // A member compares the address a peer comes from with the peer's certificate, unless that has no names at all (listener_tls.go).
-    private static EtcdFoundCertificate WithSources(EtcdFoundCertificate peer, IReadOnlyList<string> sources)
+    // etcd checks a peer's source address against the peer's certificate, unless the certificate has no SANs (listener_tls.go).
+    private static EtcdCertificateStatus WithSources(EtcdCertificateStatus peer, IReadOnlyList<string> sources)
     {
         string missing = string.Join(", ", sources.Except(peer.SubjectAlternativeName));
         return missing.Length == 0 || peer.SubjectAlternativeName.Count == 0 ? peer : peer with
@@ -162,19 +167,19 @@ internal sealed class HostCertificates(CertificateReview review, EtcdFoundCertif
             Findings =
             [
                 .. peer.Findings,
-                new(EtcdCertificateState.PeerSourceMissing, $"it does not name {missing}, from where its host reaches other members"),
+                new(EtcdCertificateState.PeerAddressNotInSan, $"the SANs lack {missing}, the host's source address for peer connections"),
             ],
         };
     }
 }
 
-/// <param name="Rows">One a file.</param>
-/// <param name="CaPem">The CAs that are trusted there, PEM.</param>
-internal sealed record ObservedCertificates(IReadOnlyList<EtcdFoundCertificate> Rows, string CaPem)
+/// <param name="Rows">One result per certificate file.</param>
+/// <param name="CaPem">The CAs that the host trusts, as PEM.</param>
+internal sealed record ObservedCertificates(IReadOnlyList<EtcdCertificateStatus> Rows, string CaPem)
 {
-    /// <summary>Addresses from which a member's host reaches the other members.</summary>
+    /// <summary>The source addresses that the member's host uses to reach the other members.</summary>
     public IReadOnlyList<string> Sources { get; init; } = [];
 
-    /// <summary>True when the member's etcd runs.</summary>
+    /// <summary>Whether the member's etcd is running.</summary>
     public bool IsEtcdRunning { get; init; }
 }

@@ -4,17 +4,17 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// A shell of root's that runs one script after the other: a channel, a login shell and a sudo take longer than most scripts do. It is
-/// ended a second after its last script, and with one that is stopped. It takes scripts for five seconds at most.
+/// A root shell that runs several scripts in sequence, because starting a channel, a login shell and sudo takes longer than most scripts
+/// do. The shell ends one second after its last script, or when a script is stopped. The shell accepts scripts for at most five seconds.
 /// </summary>
-/// <param name="marker">Of its first script; it is found by it, too.</param>
+/// <param name="marker">The marker of the first script, which also identifies the shell's process.</param>
 [SuppressMessage("Design", "CA1001", Justification = "Its token source has no timer and no wait handle.")]
 internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string marker)
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
-    // Within what the host allows, which counts whole seconds: no script is sent in vain.
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(4);
+    // Shorter than the host's five-second limit, which is counted in whole seconds, so that the host never rejects a script that was sent.
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
     private readonly SshDialogue _dialogue = new();
@@ -24,12 +24,14 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
 
     public string Marker => marker;
 
-    /// <summary>True when its first answer was not whole within a second, and it was ended for that: a login shell may drop the error
-    /// output, or hold output back until the command's end.</summary>
+    /// <summary>
+    /// Whether the shell was ended because its first response was incomplete after one second. Some login shells discard standard error, or
+    /// buffer output until the command exits.
+    /// </summary>
     public bool WasLate { get; private set; }
 
-    /// <summary>As <see cref="ISshTransport.ExecuteAsync"/>, for one caller at a time.</summary>
-    /// <returns>Null when the shell has ended, and nothing of the script ran; never for its first.</returns>
+    /// <summary>Runs a script, like <see cref="ISshTransport.ExecuteAsync"/>. Only one caller at a time may use the shell.</summary>
+    /// <returns>Null if the shell had already ended and the script did not run. Never null for the first script.</returns>
     public async Task<SshExecResult?> RunAsync(RemoteScript script, string scriptMarker, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -46,23 +48,23 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
         }
     }
 
-    /// <summary>A script that runs still comes to its end.</summary>
+    /// <summary>Ends the shell. A script that is still running is allowed to finish.</summary>
     public void End() => _dialogue.End();
 
     private async Task<SshExecResult?> QueryAsync(int turn, byte[] lines, string scriptMarker, CancellationToken cancellationToken)
     {
-        if (turn > 1 && Stopwatch.GetElapsedTime(_madeAt) >= Life)
+        if (turn > 1 && Stopwatch.GetElapsedTime(_madeAt) >= Lifetime)
         {
             End();
         }
 
-        if (_dialogue.Ask(lines, RemoteShellProtocol.LastWord(scriptMarker)) is not { } answered)
+        if (_dialogue.Send(lines, RemoteShellProtocol.Terminator(scriptMarker)) is not { } answered)
         {
             return null;
         }
 
         using CancellationTokenRegistration abandon = cancellationToken.Register(_abandoned.Cancel);
-        _command ??= transport.ConverseAsync(RemoteShellProtocol.Command(sudo, marker), _dialogue, _abandoned.Token);
+        _command ??= transport.ExecuteDialogueAsync(RemoteShellProtocol.Command(sudo, marker), _dialogue, _abandoned.Token);
         Task<Task> first = Task.WhenAny(answered, _command);
         if (turn == 1 && await Task.WhenAny(first, Task.Delay(Idle, CancellationToken.None)) != first)
         {
@@ -77,7 +79,7 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
         }
 
         SshExecResult last = await _command;
-        bool hadEnded = turn > 1 && !last.IsCut && !RemoteShellProtocol.HasBegun(last.Output.Span, scriptMarker);
+        bool hadEnded = turn > 1 && !last.IsConnectionLost && !RemoteShellProtocol.HasStarted(last.Output.Span, scriptMarker);
         return hadEnded ? null : last;
     }
 

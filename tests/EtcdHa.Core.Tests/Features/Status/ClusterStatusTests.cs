@@ -48,29 +48,29 @@ public sealed class ClusterStatusTests
     {
         EtcdClusterStatus status = Status(members);
 
-        Assert.Equal((state, spare), (status.State, status.SpareFailures));
+        Assert.Equal((state, spare), (status.State, status.FaultTolerance));
         Assert.Equal(state == Ok, status.Reason.Length == 0);
     }
 
     [Fact]
     public void What_nobody_told_is_unknown_although_a_member_serves()
     {
-        EtcdClusterStatus status = ClusterStatus.Of(Quorum("SSS") with { IsListKnown = false }, null, [], Now);
+        EtcdClusterStatus status = ClusterStatus.Of(Quorum("SSS") with { IsMemberListKnown = false }, null, [], Now);
 
-        Assert.Equal((Unknown, "no member told who the members are"), (status.State, status.Reason));
+        Assert.Equal((Unknown, "no member returned the member list"), (status.State, status.Reason));
     }
 
     public static TheoryData<string, EtcdEndpointHealth, EtcdClusterState, string> Troubles { get; } = new()
     {
         { "alarm", Health with { Alarms = ["NOSPACE"] }, AtRisk, "" },
-        { "database", Health with { DbSize = 1700, DbSizeQuota = 2000 }, Degraded, "a database has 1.7 kB of 2.0 kB" },
+        { "database", Health with { DbSize = 1700, DbSizeQuota = 2000 }, Degraded, "a database uses 1.7 kB of its 2.0 kB quota" },
         { "lag", Health with { RaftIndex = 4000, RaftAppliedIndex = 4000 }, Degraded, "a member is 6000 entries behind" },
-        { "versions", Health with { Version = "3.6.14" }, Degraded, "the members run 3.5.33 and 3.6.14" },
+        { "versions", Health with { Version = "3.6.14" }, Degraded, "the members run different minor versions: 3.5.33 and 3.6.14" },
         { "patches", Health with { Version = "3.5.34" }, Ok, "" },
-        { "certificate", Health with { CertificateNotAfter = Now.AddDays(29) }, Degraded, "a certificate ends 2027-01-21 08:00:00 UTC" },
+        { "certificate", Health with { CertificateNotAfter = Now.AddDays(29) }, Degraded, "a certificate expires on 2027-01-21 08:00:00 UTC" },
         { "alarms not read", Health with { Healthy = false, Error = "Unable to fetch the alarm list" }, Degraded, "infra0: Unable to fetch the alarm list" },
-        { "no status", Health with { MemberId = null }, Degraded, "infra0: it serves and told no status" },
-        { "no version", Health with { Version = "lies" }, Degraded, "the members run 3.5.33 and lies" },
+        { "no status", Health with { MemberId = null }, Degraded, "infra0: reports no status" },
+        { "no version", Health with { Version = "lies" }, Degraded, "the members run different minor versions: 3.5.33 and lies" },
     };
 
     [Theory]
@@ -100,14 +100,14 @@ public sealed class ClusterStatusTests
         EtcdQuorum quorum = Quorum("SSSSS");
         EtcdClusterStatus status = ClusterStatus.Of(quorum with { Members = [.. quorum.Members.Take(4)] }, null, [], Now);
 
-        Assert.Equal((Degraded, 4, "infra4 is in the topology and not a member"), (status.State, status.Voters, status.Reason));
+        Assert.Equal((Degraded, 4, "infra4 is in the topology but is not a member of the cluster"), (status.State, status.Voters, status.Reason));
     }
 
     [Fact]
     public void One_without_a_leader_does_not_say_that_the_others_are_lost()
     {
-        Assert.StartsWith("infra0: no leader, and no other member could be asked", Status("L??").Reason, StringComparison.Ordinal);
-        Assert.StartsWith("the quorum is lost", Status("NNN").Reason, StringComparison.Ordinal);
+        Assert.StartsWith("infra0: no leader, and no other member is reachable", Status("L??").Reason, StringComparison.Ordinal);
+        Assert.StartsWith("quorum is lost", Status("NNN").Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class ClusterStatusTests
         };
         EtcdBackup[] backups =
         [
-            Backup(1, "c1", new EtcdSnapshotFinding(EtcdSnapshotFault.SealBroken, "")), Backup(2, "c2"), Backup(2, null), Backup(4, "c1"), Backup(3, "c1"),
+            Backup(1, "c1", new EtcdSnapshotFinding(EtcdSnapshotFault.ChecksumMismatch, "")), Backup(2, "c2"), Backup(2, null), Backup(4, "c1"), Backup(3, "c1"),
         ];
 
         Assert.Equal(Now.AddHours(-3), ClusterStatus.Of(Quorum("SSS"), null, backups, Now).VerifiedBackup);
@@ -170,7 +170,7 @@ public sealed class ClusterStatusTests
         {
             Topology = new EtcdTopology { Name = name, KubernetesVersion = "v1.36.3", Members = all },
             ClusterId = members.Contains('S', StringComparison.Ordinal) ? "c1" : null,
-            IsListKnown = members.Contains('S', StringComparison.Ordinal),
+            IsMemberListKnown = members.Contains('S', StringComparison.Ordinal),
             Members =
             [
                 .. members.Select((c, i) => new EtcdQuorumMember
@@ -179,7 +179,7 @@ public sealed class ClusterStatusTests
                     Id = $"{i}",
                     Member = all[i],
                     IsLeader = i == 0 && c == 'S',
-                    Service = c switch { 'S' => EtcdMemberService.Serving, 'N' or 'T' => EtcdMemberService.NotServing, _ => EtcdMemberService.Unknown },
+                    ServingState = c switch { 'S' => EtcdServingState.Serving, 'N' or 'T' => EtcdServingState.NotServing, _ => EtcdServingState.Unknown },
                     Reason = c == 'S' ? "" : "connection refused",
                     Health = c switch
                     {

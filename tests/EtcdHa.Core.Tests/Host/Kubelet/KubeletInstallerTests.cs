@@ -81,7 +81,7 @@ public sealed class KubeletInstallerTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host));
 
-        Assert.Equal("KubeletIgnoresDropIn", error.ErrorId);
+        Assert.Equal("KubeletDropInOverridden", error.ErrorId);
         Assert.Contains(KubeletOptions.DefaultDropInPath, error.Message, StringComparison.Ordinal);
     }
 
@@ -112,7 +112,7 @@ public sealed class KubeletInstallerTests
 
         Assert.Equal("KubeletNotRunning", error.ErrorId);
         Assert.Equal(
-            $"{TestHost.HostName}: the kubelet did not come up within 1 s. Its journal ends: \"command failed\" err=\"failed to run Kubelet: running with swap on is not supported\"",
+            $"{TestHost.HostName}: the kubelet did not start within 1 s. Last journal entries: \"command failed\" err=\"failed to run Kubelet: running with swap on is not supported\"",
             error.Message);
         Assert.Equal("infra0", Assert.IsType<EtcdMember>(error.Subject).Name);
     }
@@ -183,7 +183,7 @@ public sealed class KubeletInstallerTests
     }
 
     [Theory]
-    [InlineData("not-found", "inactive", "KubeletMissing")]
+    [InlineData("not-found", "inactive", "KubeletServiceNotFound")]
     [InlineData("masked", "inactive", "KubeletMasked")]
     public async Task A_host_without_a_usable_unit_is_left_as_it_is(string load, string active, string errorId)
     {
@@ -208,7 +208,7 @@ public sealed class KubeletInstallerTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host));
 
-        Assert.Equal("KubeletProgramMissing", error.ErrorId);
+        Assert.Equal("KubeletBinaryNotFound", error.ErrorId);
         Assert.Equal(before, host.Snapshot());
     }
 
@@ -223,7 +223,7 @@ public sealed class KubeletInstallerTests
 
         await InstallAsync(host, log: new OperationLog(_ => { }, warnings.Add));
 
-        Assert.Contains($"{TestHost.HostName}: kubelet.service could not be enabled, so it does not start when the host does.", warnings);
+        Assert.Contains($"{TestHost.HostName}: kubelet.service could not be enabled, so it will not start at boot.", warnings);
     }
 
     [Fact]
@@ -282,7 +282,7 @@ public sealed class KubeletInstallerTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, new KubeletOptions(Generation: EtcdKubeletGeneration.Flags115)));
 
-        Assert.Equal("KubeletIgnoresDropIn", error.ErrorId);
+        Assert.Equal("KubeletDropInOverridden", error.ErrorId);
         Assert.Contains("--cgroup-driver=systemd", error.Message, StringComparison.Ordinal);
     }
 
@@ -317,7 +317,7 @@ public sealed class KubeletInstallerTests
         host.Install("uname", "echo etcd_1");
         Assert.Equal("NodeNameInvalid", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
         host.Uninstall("uname");
-        Assert.Equal("CgroupV1Refused", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
+        Assert.Equal("CgroupV1Unsupported", (await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host))).ErrorId);
         Assert.Equal(before, host.Snapshot());
 
         await InstallAsync(host, new KubeletOptions(Setting: """{"failCgroupV1":false}"""));
@@ -342,7 +342,7 @@ public sealed class KubeletInstallerTests
 
         string kept = Assert.Single(Directory.GetFiles(host["/etc/systemd/system/kubelet.service.d"]), f => !f.EndsWith(".conf", StringComparison.Ordinal));
         Assert.Equal((DropIn, "0:0 640 regular file"), (File.ReadAllText(kept), host.Stat(kept)));
-        Assert.EndsWith("; what is there stays as " + kept[host.Root.Length..], service.Steps.Single(s => s.Target == KubeletOptions.DefaultDropInPath).Reason, StringComparison.Ordinal);
+        Assert.EndsWith("; the old file is kept as " + kept[host.Root.Length..], service.Steps.Single(s => s.Target == KubeletOptions.DefaultDropInPath).Reason, StringComparison.Ordinal);
         Assert.Equal(["kubelet-etcd.yaml"], Directory.GetFiles(host["/etc/kubernetes"]).Select(Path.GetFileName));
         Assert.Contains(warnings, w => w.Contains("20-etcd-service-manager.conf sets --pod-infra-container-image, ", StringComparison.Ordinal));
         Assert.Contains(warnings, w => w.Contains("/kubelet.conf sets failSwapOn, ", StringComparison.Ordinal));
@@ -354,7 +354,7 @@ public sealed class KubeletInstallerTests
 
     [Theory]
     [InlineData("v1.15.0", EtcdKubeletGeneration.Flags113, null, "KubeletFlagRemoved")]
-    [InlineData("v1.26.1", EtcdKubeletGeneration.ConfigFile, null, "KubeletFieldUnknown")]
+    [InlineData("v1.26.1", EtcdKubeletGeneration.ConfigFile, null, "KubeletFieldUnsupported")]
     [InlineData("v1.33.1", EtcdKubeletGeneration.Auto, "cgroupfs", "CgroupDriverMismatch")]
     public async Task What_cannot_work_is_refused_before_anything_is_touched(string version, EtcdKubeletGeneration generation, string? driver, string errorId)
     {

@@ -66,7 +66,7 @@ public sealed class NextStartTests : IDisposable
         EtcdSnapshot booted = _session
             .Run("$topology | Backup-EtcdCluster $backups -StagingPath $staging | Test-EtcdSnapshot -Topology $topology -StagingPath $staging -Boot")
             .RequireNoErrors().As<EtcdSnapshot>().Single();
-        Assert.Equal((2, true), (booted.Keys, booted.Boot!.IsSameData));
+        Assert.Equal((2, true), (booted.Keys, booted.Boot!.HasSameData));
     }
 
     [LabFact]
@@ -81,7 +81,7 @@ public sealed class NextStartTests : IDisposable
         Assert.Contains(
             _session.Run("$topology | Import-EtcdCluster -StagingPath \"$staging-imported\"").RequireNoErrors().Warnings,
             warning => warning.Contains("force-new-cluster", StringComparison.Ordinal) && !warning.Contains('\n', StringComparison.Ordinal));
-        Assert.Contains("force-new-cluster", One<EtcdClusterStatus>("Get-EtcdClusterStatus").Reason, StringComparison.Ordinal);
+        Assert.Contains("force-new-cluster", One<EtcdClusterStatus>("Get-EtcdCluster").Reason, StringComparison.Ordinal);
         Succeed("Install-EtcdCluster -Confirm:$false -AllowQuorumLoss -HealthTimeout 15");
         first.Root($"! grep force-new-cluster {Manifest}");
     }

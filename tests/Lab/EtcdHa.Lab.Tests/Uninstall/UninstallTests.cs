@@ -19,9 +19,9 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         string key = hosts[0].Sha256("/etc/kubernetes/pki/etcd/server.key");
 
         EtcdMemberRemoval one = await RemoveConcurrentlyAsync(staging);
-        Assert.Equal($"etcd on {one.Member.Name} ends; 2 of 3 serve then, quorum 2", one.QuorumEffect);
+        Assert.Equal($"etcd on {one.Member.Name} stops; 2 of 3 stay healthy, quorum 2", one.QuorumEffect);
         Assert.Equal(2, hosts.Count(h => h.Root("pgrep -x etcd || true").Length > 0));
-        Assert.Equal([true], _session.Run("$topology | Get-EtcdQuorum -StagingPath $staging | ForEach-Object HasQuorum").RequireNoErrors().As<bool>());
+        Assert.Equal([true], _session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum | ForEach-Object HasQuorum").RequireNoErrors().As<bool>());
         ScriptResult refused = _session.Run("$topology | Uninstall-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false");
         Assert.StartsWith("RemovalBreaksQuorum,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("QUORUM IS LOST", refused.Errors[0].ToString(), StringComparison.Ordinal);
@@ -61,7 +61,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         Assert.StartsWith("DataDirectoryStale,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Contains("/var/lib/etcd holds the data of member ", refused.Errors[0].ToString(), StringComparison.Ordinal);
         Assert.StartsWith(
-            "DataDirectoryForeign,",
+            "DataDirectoryNotAdoptable,",
             Assert.Single(_session.Run("$files | Install-EtcdStaticPod -Member infra1 -StaleData Adopt").Errors).FullyQualifiedErrorId,
             StringComparison.Ordinal);
         Assert.Empty(hosts[1].Root("ls /etc/kubernetes/manifests"));
@@ -90,7 +90,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         ScriptResult installed = _session.Run(Install);
 
         ErrorRecord error = Assert.Single(installed.Errors);
-        Assert.StartsWith("ClusterNotHealthy,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.StartsWith("ClusterUnhealthy,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
         Assert.Matches(@"infra2: .* \(etcd's log: .*database", error.ToString());
         Assert.Contains("database", Assert.Single(installed.As<EtcdRun>()).Reason, StringComparison.Ordinal);
 

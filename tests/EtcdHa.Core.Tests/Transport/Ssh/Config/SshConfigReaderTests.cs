@@ -45,7 +45,7 @@ public sealed class SshConfigReaderTests
     [InlineData("Match all host a", ":1:")]
     [InlineData("Include \"\"", ":1:")]
     [InlineData("HostName %p", ":1:")]
-    [InlineData("Include config", ":1: files are included more than 16 deep")]
+    [InlineData("Include config", ":1: Include is nested more than 16 levels")]
     public void A_line_that_is_wrong_is_refused_with_its_place(string text, string message)
     {
         EtcdSshConfigException error = Assert.Throws<EtcdSshConfigException>(() => Read(text).HostName);
@@ -62,7 +62,7 @@ public sealed class SshConfigReaderTests
     {
         EtcdSshConfigException error = Assert.Throws<EtcdSshConfigException>(() => Read($"User me\nMatch {criteria}\n User ignored\n SendEnv LANG\n Port 2222"));
 
-        Assert.Equal("SshConfigMatchUndecided", error.ErrorId);
+        Assert.Equal("SshConfigMatchUnsupported", error.ErrorId);
         Assert.Contains($"{Main}:2 depends on '{name}'", error.Message, StringComparison.Ordinal);
         Assert.Contains($"Port at {Main}:5", error.Message, StringComparison.Ordinal);
     }
@@ -82,7 +82,7 @@ public sealed class SshConfigReaderTests
         SshConfig config = SshConfigReader.Read(Main, null, Query, files);
 
         Assert.Equal(("1", "two", "late"), (config.First("Port")?.Text, config.First("HostKeyAlias")?.Text, config.First("User")?.Text));
-        Assert.Equal("/home/me/late:1", config.First("User")?.Place);
+        Assert.Equal("/home/me/late:1", config.First("User")?.Location);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class SshConfigReaderTests
                 _ = config.HostName;
                 foreach (SshConfigValue value in config.All("IdentityFile"))
                 {
-                    config.FillPath(value.Text, value, "me", 22);
+                    config.ExpandPath(value.Text, value, "me", 22);
                 }
             }
             catch (EtcdSshConfigException)

@@ -1,0 +1,166 @@
+using System.Collections.Concurrent;
+using System.Net;
+using EtcdHa.Core.Host;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Features.Preflight;
+
+/// <summary>Runs the preflight queries on one host and collects the results.</summary>
+internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subject, string marker, TimeProvider clock)
+{
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
+
+    // Ctrl+C must return to the prompt within 2 s. The remote shell has its own mechanism for stopping an unresponsive script.
+    private static readonly TimeSpan CancelledStopTimeout = TimeSpan.FromSeconds(0.3);
+
+    private static readonly IHostCheck[] Checks =
+    [
+        new ShellCheck(), new SystemdCheck(), new AddressCheck(), new SwapCheck(), new NodeCheck(), new InotifyCheck(), new KubeletCheck(),
+        new KubeadmCheck(), new RuntimeCheck(), new PortCheck(), new DiskSpaceCheck(), new WritablePathCheck(), new SecurityModuleCheck(),
+        new DataDirectoryCheck(), new CertificatesCheck(), new ManifestCheck(),
+    ];
+
+    // Results collected before the final evaluation. The queue is concurrent because two queries can run at the same time.
+    private readonly ConcurrentQueue<CheckResult> _results = [];
+    private RemoteAnswer _probe = new(host.HostName, "");
+    private RemoteAnswer _stopped = new(host.HostName, "");
+
+    public PreflightSubject Subject => subject;
+
+    public HostAnswer? Inspection { get; private set; }
+    public ClockSample? Clock { get; private set; }
+
+    /// <summary>Inspects the host in one round trip. A failure is recorded as a check result instead of being thrown.</summary>
+    public async Task ObserveAsync(CancellationToken cancellationToken)
+    {
+        if (host.Session is not { } session)
+        {
+            _results.Enqueue(CheckResult.Of(EtcdHostCheckKind.Ssh, host.Failure!, host.HostName));
+            return;
+        }
+
+        HostQuery[] queries =
+        [
+            new(ClockSample.Script("first")),
+            .. Checks.Select(c => c.Query(subject)),
+            new(TemporaryListener.Script(subject, marker)),
+            new(ClockSample.Script("last")),
+        ];
+        DateTimeOffset requested = clock.GetUtcNow();
+        try
+        {
+            Inspection = await session.QueryAsync(queries, cancellationToken, mayFail: true, host.Known);
+            Clock = ClockSample.Of(requested, clock.GetUtcNow(), Inspection.Values("clock"));
+        }
+        catch (EtcdHaException e)
+        {
+            EtcdHostCheckKind kind = e is EtcdSudoException ? EtcdHostCheckKind.Sudo
+                : e is EtcdHostException ? EtcdHostCheckKind.Shell
+                : EtcdHostCheckKind.Ssh;
+            _results.Enqueue(CheckResult.Of(kind, e, host.HostName));
+        }
+    }
+
+    /// <summary>Tests the connections and checks the images, and measures disk latency in parallel.</summary>
+    public async Task ProbeAsync(IEnumerable<(EtcdMember Member, int Port)> endpoints, CancellationToken cancellationToken)
+    {
+        if (Inspection is null)
+        {
+            return;
+        }
+
+        Task<RemoteAnswer> probe = RunAsync(
+            EtcdHostCheckKind.Reachability, "test connections", [ReachabilityCheck.Script(endpoints), ImageCheck.Script(subject, Inspection)],
+            ProbeTimeout, cancellationToken);
+        if (!subject.Options.SkipDiskLatency)
+        {
+            string[] writes = [DiskLatencyCheck.Script(subject.Topology, subject.Options.SkipsExactMeasurements)];
+            _results.Enqueue(DiskLatencyCheck.Evaluate(
+                await RunAsync(EtcdHostCheckKind.DiskLatency, "time disk writes", writes, DiskLatencyCheck.Timeout, cancellationToken)));
+        }
+
+        _probe = await probe;
+    }
+
+    /// <summary>
+    /// Stops the temporary listener, even after earlier failures. If the connection is lost, the listener exits after its timeout.
+    /// </summary>
+    /// <param name="isHurried">Whether Ctrl+C was pressed. If so, the method does not wait for an unresponsive host.</param>
+    public async Task StopListenerAsync(bool isHurried)
+    {
+        if (host.Session is not null && (Inspection is null || Inspection.Value("listener-started") is not null))
+        {
+            using CancellationTokenSource limit = new(isHurried ? CancelledStopTimeout : StopTimeout);
+            try
+            {
+                _stopped = await RunAsync(
+                    null, "stop the temporary listener", [TemporaryListener.StopScript(marker)], StopTimeout, limit.Token);
+            }
+            catch (OperationCanceledException)
+            {
+                // The listener exits after its own timeout.
+            }
+        }
+    }
+
+    /// <summary>Returns whether a process listens on the given port of the member; null if the host could not be inspected.</summary>
+    public bool? IsListening(int port) => Inspection is null ? null
+        : ListeningSocket.Read(Inspection).Any(s => s.ConflictsWith(IPAddress.Parse(subject.Member.Address), port))
+            || (_stopped.Values("listener-was").Contains("listening") && Inspection.Values("listener").Contains($"{port}"));
+
+    public CheckResult? Image() => Inspection is null ? null : ImageCheck.Evaluate(subject, Inspection, _probe);
+
+    /// <summary>Evaluates the checks that concern only this host, and its connections to the other hosts.</summary>
+    public IEnumerable<CheckResult> Evaluate(IEnumerable<ReachableEndpoint> endpoints)
+    {
+        if (Inspection is null)
+        {
+            return _results;
+        }
+
+        string user = Inspection.State.User;
+        return
+        [
+            CheckResult.Pass(EtcdHostCheckKind.Ssh, $"logged in as {user}"),
+            CheckResult.Pass(
+                EtcdHostCheckKind.Sudo, user == "root" ? "logged in as root" : $"{user} can run commands as root without a prompt"),
+            .. _results,
+            .. Checks.SelectMany(Evaluated),
+            .. ReachabilityCheck.Evaluate(_probe, subject.Member, endpoints),
+            .. ImageCheck.EvaluateSandbox(subject, Inspection, _probe),
+        ];
+    }
+
+    private IEnumerable<CheckResult> Evaluated(IHostCheck check)
+    {
+        try
+        {
+            return [.. check.Evaluate(subject, Inspection!)];
+        }
+        catch (EtcdHostException e)
+        {
+            return [CheckResult.Of(EtcdHostCheckKind.Shell, e, host.HostName)];
+        }
+    }
+
+    // Records a failure as the result of one check, so that the results of the other checks are not lost.
+    private async Task<RemoteAnswer> RunAsync(
+        EtcdHostCheckKind? kind, string what, IEnumerable<string> scripts, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            string script = HostQuery.Join(scripts, mayFail: true);
+            return (await host.Session!.RunAsync(what, script, timeout, cancellationToken)).ThrowIfFailed().Answer;
+        }
+        catch (EtcdHaException e)
+        {
+            if (kind is { } of)
+            {
+                _results.Enqueue(CheckResult.Of(of, e, host.HostName));
+            }
+
+            return new(host.HostName, "");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using System.Globalization;
+using EtcdHa.Core.Documents.Steps;
+using EtcdHa.Core.Transport.Shell;
+
+namespace EtcdHa.Core.Host.DataDirectory;
+
+/// <summary>The record of an unfinished restore on a host, from which any workstation can resume the restore.</summary>
+/// <param name="Token">The initial-cluster-token of the restored cluster.</param>
+/// <param name="Source">The source of the restore: a snapshot's SHA-256 or a member name, plus the cluster ID and the image.</param>
+/// <param name="HasStarted">Whether members may be running with the restored data. After that, no other host gets the data with the same
+/// token.</param>
+/// <param name="HasFile">Whether the complete snapshot is on the host.</param>
+/// <param name="IsReady">Whether the member's restored data is complete but not yet moved into place.</param>
+internal sealed record RestoreRecord(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)
+{
+    /// <summary>
+    /// Returns the restore's working folder. It is next to the member's data, so that the restored data can be renamed into place.
+    /// </summary>
+    public static string Folder(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "restore");
+
+    /// <summary>Removes the restore's working folder from a host. The old data stays where the restore moved it.</summary>
+    public static async Task RemoveFolderAsync(HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
+    {
+        string script = $"rm -rf -- {PosixShell.Quote(Folder(topology))}\n";
+        (await session.ChangeAsync("finish the restore", script, TimeSpan.FromMinutes(2), cancellationToken)).ThrowIfNotWritten();
+    }
+
+    /// <summary>Returns a query for the host's restore record. The result is null if there is no unfinished restore.</summary>
+    public static HostQuery<RestoreRecord?> Query(EtcdTopology topology) => new(
+        $$"""
+        folder={{PosixShell.Quote(Folder(topology))}}
+        if [ -f "$folder/mark" ]; then
+            there() { if [ -e "$folder/$1" ]; then echo yes; fi; }
+            printf 'restore|%s|%s|%s|%s\n' "$(cat -- "$folder/mark")" "$(there started)" "$(there snapshot.db)" "$(there data/member)"
+        fi
+        """.ReplaceLineEndings("\n"),
+        answer => answer.Rows("restore", 7).FirstOrDefault() is [var token, var source, var from, var to, var started, var file, var data]
+            && long.TryParse(from, CultureInfo.InvariantCulture, out long newest)
+            && long.TryParse(to, CultureInfo.InvariantCulture, out long first)
+            ? new RestoreRecord(token, source, new(newest, first), started.Length > 0, file.Length > 0, data.Length > 0)
+            : null);
+}

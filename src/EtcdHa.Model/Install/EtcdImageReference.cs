@@ -1,0 +1,25 @@
+namespace EtcdHa;
+
+/// <summary>A container image that kubeadm uses for a Kubernetes version.</summary>
+public sealed record EtcdImageReference : ICompactJson
+{
+    /// <summary>The full image reference, such as <c>registry.k8s.io/etcd:3.6.8-0</c>.</summary>
+    public string Image => $"{Repository}:{Tag}";
+
+    /// <summary>The image without its tag, <c>registry.k8s.io/etcd</c>.</summary>
+    public required string Repository { get; init; }
+
+    /// <summary>The tag, such as <c>3.6.8-0</c>.</summary>
+    public required string Tag { get; init; }
+
+    /// <summary>
+    /// The etcd version in the tag, such as <c>3.6.8</c>; null if this is not an etcd image or the tag contains no version.
+    /// </summary>
+    public string? EtcdVersion { get; init; }
+
+    /// <summary>The Kubernetes version, <c>vX.Y.Z</c>.</summary>
+    public required string KubernetesVersion { get; init; }
+
+    /// <summary>Returns the full image reference.</summary>
+    public override string ToString() => Image;
+}
