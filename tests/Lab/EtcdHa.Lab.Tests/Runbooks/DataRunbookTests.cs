@@ -62,12 +62,22 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
     public void Recover_from_a_full_database()
     {
         Install("-ImageTag 3.5.30-0 -ExtraArg @{ 'quota-backend-bytes' = 16MB }");
-        Fill(key: "history");
+        Members[0].Ctl($"i=0\n{WriteUntilAlarm("history")}");
         using RunbookRun runbook = Open("database-full.md");
 
         runbook.RunUntil("the current data fills the database");
         RequireCluster(Members);
-        Fill(key: "live$i");
+
+        // Free pages count towards the quota, so one round of writes is not enough to fill the database with current data.
+        Members[0].Ctl($$"""
+            i=0
+            while :; do
+                {{WriteUntilAlarm("current$i")}}
+                ctl defrag --cluster --command-timeout=60s
+                [ $(ctl endpoint status -w fields | sed -n 's/^"DBSize" : //p') -lt 15600000 ] || break
+                ctl alarm disarm
+            done
+            """);
 
         runbook.RunUntil("raise the quota in etcd.yaml");
         File.WriteAllText(Workstation.TopologyFile, File.ReadAllText(Workstation.TopologyFile).Replace("16777216", "8589934592", StringComparison.Ordinal));
@@ -77,11 +87,7 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
         Assert.Empty(Members[0].Ctl("ctl alarm list"));
     }
 
-    // Writes until etcd raises the alarm NOSPACE.
-    private void Fill(string key) => Members[0].Ctl($"""
-        for i in $(seq 100); do
-            head -c 1000000 /dev/zero | tr '\0' x | ctl put {key} >/dev/null 2>&1 || ! ctl alarm list | grep -q NOSPACE || exit 0
-        done
-        exit 1
-        """);
+    private static string WriteUntilAlarm(string key) => $"""
+        while head -c 500000 /dev/zero | tr '\0' x | ctl put {key} >/dev/null 2>&1 || ! ctl alarm list | grep -q NOSPACE; do i=$((i + 1)); done
+        """;
 }

@@ -12,6 +12,7 @@ public sealed class MemberRunbookTests(OwnClusters clusters) : RunbookTest(clust
         using IDisposable apiServer = StartApiServer();
         LabHost[] replaced = [Members[0], Members[1], Spare];
         LabEnvironment.Lab("cut", "infra2");
+        AwaitLeader();
         using RunbookRun runbook = Open("replace-host.md");
 
         runbook.RunUntil("infra1 is reinstalled");

@@ -14,6 +14,7 @@ public sealed class MonitoringRunbookTests(OwnClusters clusters) : RunbookTest(c
         runbook.RunUntil("etcd on infra2 is down");
         Assert.Contains("prod", File.ReadAllText(Workstation.Folder + "/report.html"), StringComparison.Ordinal);
         Members[2].Root("systemctl stop kubelet; kill $(pgrep -x etcd); while pgrep -x etcd; do sleep 0.1; done");
+        AwaitLeader();
 
         Assert.Contains("infra2", runbook.RunToEnd(), StringComparison.Ordinal);
     }
@@ -32,8 +33,7 @@ public sealed class MonitoringRunbookTests(OwnClusters clusters) : RunbookTest(c
         ControlPlane.Root($"openssl x509 -noout -checkend {300 * 86400} -in {client}");
         Assert.Contains("etcdha_cluster_state{", File.ReadAllText(Workstation.Folder + "/metrics/etcd.prom"), StringComparison.Ordinal);
 
-        string[] units = [.. Directory.GetFiles(Workstation.Folder, "etcd-*.*").Select(file => Path.GetFileName(file))];
-        Assert.Equal(4, units.Length);
+        string[] units = ["etcd-job@.service", "etcd-renew.timer", "etcd-defrag.timer", "etcd-monitor.timer"];
         Array.ForEach(units, unit => Spare.Write("/root/" + unit, File.ReadAllText($"{Workstation.Folder}/{unit}")));
         Assert.Empty(Spare.Root("cd /root; systemd-analyze verify ./etcd-*.timer ./etcd-job@renew.service 2>&1"));
 

@@ -17,6 +17,9 @@ public abstract class RunbookTest : IDisposable
         IReadOnlyList<LabHost> hosts = LabEnvironment.Hosts(5);
         (Members, Spare, ControlPlane) = ([.. hosts.Take(3)], hosts[3], hosts[4]);
         clusters.Reset();
+
+        // The lab has no registry, which every preflight check would otherwise report.
+        Parallel.ForEach(hosts, host => host.Root("for tag in 3.5.16-0 3.5.30-0; do crictl pull registry.k8s.io/etcd:$tag; done"));
         Workstation = new();
     }
 
@@ -59,6 +62,9 @@ public abstract class RunbookTest : IDisposable
             """);
         Members[0].Ctl("ctl put kept original --command-timeout=30s");
     }
+
+    /// <summary>Waits until infra0 accepts a write, because a failed leader causes an election.</summary>
+    internal void AwaitLeader() => Members[0].Ctl("until ctl put probe 1; do sleep 0.2; done");
 
     /// <summary>Starts a kubelet and the stand-in API server on the control plane host.</summary>
     internal IDisposable StartApiServer()

@@ -5,6 +5,7 @@ namespace EtcdHa.Lab.Tests.Runbooks;
 public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(clusters)
 {
     [LabFact]
+    [Soak]
     public void Install_a_cluster_and_connect_a_control_plane()
     {
         File.Delete(Workstation.KnownHosts);
@@ -29,6 +30,7 @@ public sealed class SetupRunbookTests(OwnClusters clusters) : RunbookTest(cluste
     [LabFact]
     public void Take_over_an_existing_cluster()
     {
+        Assert.All(Members, host => host.Root("/usr/lib/etcdha-lab/era v1.32.13"));
         PageCluster.Build(Members, PageCluster.ConfigurationFile, "kubeadm-1.32.13/infra0", ("3.5.24-0", "3.5.30-0"), Workstation.Home + "/keys");
         Members[0].Ctl("ctl put kept original --command-timeout=30s");
         string keys = $"{Workstation.Home}/keys/infra0/pki";
