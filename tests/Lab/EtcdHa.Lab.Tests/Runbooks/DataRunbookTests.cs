@@ -80,7 +80,7 @@ public sealed class DataRunbookTests(OwnClusters clusters) : RunbookTest(cluster
             """);
 
         runbook.RunUntil("raise the quota in etcd.yaml");
-        File.WriteAllText(Workstation.TopologyFile, File.ReadAllText(Workstation.TopologyFile).Replace("16777216", "8589934592", StringComparison.Ordinal));
+        File.WriteAllText(Workstation.TopologyFile, File.ReadAllText(Workstation.TopologyFile).Replace("16777216", "4294967296", StringComparison.Ordinal));
 
         runbook.RunToEnd();
         RequireCluster(Members);
