@@ -71,7 +71,7 @@ Describe 'Bad input' {
         "apiVersion: etcdha/v1`nkind: EtcdTopology`nkubernetesVersoin: v1.36.3`nmembers:`n- name: infra0`n  address: 10.0.0.6" | Set-Content $file
         $failure = { Import-EtcdTopology $file -ErrorAction Stop } | Should -Throw -PassThru
         $failure.FullyQualifiedErrorId | Should -BeLike 'TopologyFileFieldUnknown,*'
-        "$failure" | Should -Match "\(3,1\).*Did you mean 'kubernetesVersion'"
+        "$failure" | Should -Match "\(3,1\).*'kubernetesVersion'"
     }
 
     It 'warns of an even number of members' {

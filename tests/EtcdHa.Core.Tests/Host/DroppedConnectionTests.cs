@@ -109,9 +109,7 @@ public sealed class DroppedConnectionTests
 
         Assert.Equal("SshConnectionLost", error.ErrorId);
         Assert.Equal(3, connector.Connections);
-        Assert.Equal(
-            ["ubuntu@10.0.0.6: The SSH connection to fake was lost. Attempt 2 starts in 0 s.", "ubuntu@10.0.0.6: The SSH connection to fake was lost. Attempt 3 starts in 0 s."],
-            _verbose);
+        Wording.Approve(_verbose);
         Assert.All(Files, file => Assert.Equal("old", host.Read(file.Path)));
         Assert.Empty(host.StagingDirectories);
 

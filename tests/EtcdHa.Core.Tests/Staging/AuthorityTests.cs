@@ -86,7 +86,7 @@ public sealed class AuthorityTests : IDisposable
         File.Copy(_staging.KeyPath(_topology.Members[0], KubeadmCertificates.ServerName), _staging.CaKeyPath, overwrite: true);
 
         EtcdCertificateException error = await AssertWrong("CertificateNotCa", Ensure);
-        Assert.Equal($"{_staging.CaCertificatePath} cannot be used as the etcd CA: the certificate is not a certificate authority.", error.Message);
+        Wording.Approve(error.Message);
     }
 
     // A new CA is a decision: what is there stays until it is taken away, and then everything is made anew.
@@ -98,7 +98,7 @@ public sealed class AuthorityTests : IDisposable
         DateTimeOffset later = Make.Now.AddYears(11);
 
         EtcdCertificateException error = await AssertWrong("CertificateExpired", () => Ensure(later));
-        Assert.Contains("expired on 2036-11-", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, " 2036-11-");
         Assert.Contains("New-EtcdCertificateAuthority", error.RecommendedAction, StringComparison.Ordinal);
         foreach (EtcdMember member in _topology.Members)
         {

@@ -66,7 +66,7 @@ public sealed class CertificateRequestTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_not_right_is_refused_by_file_and_difference_and_made_anew_by_force()
+    public async Task Invalid_requests_are_refused_with_file_and_difference_and_recreated_by_force()
     {
         await Ensure();
         IReadOnlyList<EtcdCertificateRequest> other = await _staging.Requests(_topology, _topology.Members[1]).EnsureAsync(CertificateReplacement.None, default);
@@ -77,12 +77,7 @@ public sealed class CertificateRequestTests : IDisposable
 
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure());
         Assert.Equal(("CertificateRequestsInvalid", (object)Infra0), (error.ErrorId, error.Subject));
-        Assert.Equal(
-            [
-                "etcd/server.csr: the key is missing", "etcd/peer.csr: the request was created with a different key",
-                "etcd/healthcheck-client.csr: no certificate request in PEM format",
-            ],
-            error.Message.Split("\n  ").Skip(1));
+        Wording.Approve(error.Message.Split("\n  ").Skip(1));
         Assert.Equal(before, Contents());
 
         IReadOnlyList<EtcdCertificateRequest> made = await Ensure(CertificateReplacement.Invalid);
@@ -98,7 +93,7 @@ public sealed class CertificateRequestTests : IDisposable
         EtcdCertificateException error = await Assert.ThrowsAsync<EtcdCertificateException>(
             () => _staging.Requests(changed, Infra0).EnsureAsync(CertificateReplacement.None, default));
 
-        Assert.Contains("etcd/server.key: the key algorithm is ECDSA-P256, but the topology specifies ECDSA-P384", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
         Assert.Contains("etcd/server.csr: SAN missing: DNS infra0.example.com", error.Message, StringComparison.Ordinal);
     }
 
@@ -163,7 +158,7 @@ public sealed class CertificateRequestTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task What_is_not_the_requested_certificate_is_refused_with_every_difference_and_nothing_staged()
+    public async Task A_certificate_that_does_not_match_the_request_is_refused_with_every_difference_and_not_staged()
     {
         await OpenSsl.RequireAsync();
         IReadOnlyList<EtcdCertificateRequest> requests = await Ensure();
@@ -178,12 +173,12 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Equal("CertificateRequestNotFound", Refused(_staging.CaCertificatePath).ErrorId);
         EtcdCertificateException error = Refused(bare);
         Assert.Equal(("CertificateRejected", (object)bare), (error.ErrorId, error.Subject));
-        Assert.Contains("the certificate etcd/server of infra0: SAN missing: DNS infra0, DNS localhost, IP 10.0.0.6, IP 127.0.0.1, IP ::1", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
         Assert.Contains(requests[0].Path, error.RecommendedAction, StringComparison.Ordinal);
 
-        Assert.Contains("expired on", Refused(valid, Now.AddDays(60)).Message, StringComparison.Ordinal);
+        Wording.Approve(Refused(valid, Now.AddDays(60)).Message, Wording.Time);
         await StageForeignAuthority();
-        Assert.Contains("signed by another CA", Refused(valid).Message, StringComparison.Ordinal);
+        Wording.Approve(Refused(valid).Message);
         await Ensure(CertificateReplacement.All);
         Assert.Equal("CertificateRequestNotFound", Refused(valid).ErrorId);
         Assert.Equal(before.Keys, Contents().Keys);
@@ -208,7 +203,7 @@ public sealed class CertificateRequestTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task A_new_key_takes_the_old_ones_certificate_along()
+    public async Task A_new_key_removes_the_certificate_of_the_old_key()
     {
         await OpenSsl.RequireAsync();
         IReadOnlyList<EtcdCertificateRequest> requests = await Ensure();
@@ -216,7 +211,7 @@ public sealed class CertificateRequestTests : IDisposable
         new SignedCertificates(_staging, _topology, await Sign(requests[0]), Now).Import([Infra0], force: false);
         File.Delete(requests[0].KeyPath);
 
-        Assert.Contains("etcd/server.crt: the key is missing", (await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure())).Message, StringComparison.Ordinal);
+        Wording.Approve((await Assert.ThrowsAsync<EtcdCertificateException>(() => Ensure())).Message);
         await Ensure(CertificateReplacement.Invalid);
         Assert.Equal(KubeadmCertificates.LeafNames, _staging.MissingCertificates(Infra0));
     }

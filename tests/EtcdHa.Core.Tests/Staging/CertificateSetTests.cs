@@ -65,7 +65,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         await Ensure();
         File.Delete(ServerKey);
 
-        Assert.Equal(["etcd/server.crt: the key is missing"], await Findings());
+        Wording.Approve(await Findings());
     }
 
     [Fact]
@@ -117,11 +117,11 @@ public sealed class CertificateSetTests : IAsyncLifetime
         await Ensure();
         File.Delete(ServerCertificate);
         File.WriteAllText(ServerKey, "x");
-        Assert.Equal(["etcd/server.key: no private key in PEM format"], await Findings());
+        Wording.Approve(await Findings());
 
         using RSA rsa = RSA.Create(2048);
         File.WriteAllText(ServerKey, rsa.ExportRSAPrivateKeyPem());
-        Assert.Equal(["etcd/server.key: the key has no certificate, and the key algorithm is RSA-2048, but the topology specifies ECDSA-P256"], await Findings());
+        Wording.Approve(await Findings());
         Assert.Equal(EtcdChange.Updated, (await Ensure(CertificateReplacement.Invalid)).Status);
     }
 
@@ -179,8 +179,8 @@ public sealed class CertificateSetTests : IAsyncLifetime
         _staging.Ca.Import(_temporary["other.crt"], _temporary["other.key"], Make.Now, force: true);
 
         IReadOnlyList<string> findings = await Findings();
-        Assert.Equal("etcd/ca.crt: the certificate differs from the staging folder's CA", findings[0]);
-        Assert.Equal("etcd/server.crt: signed by another CA with the same name, 'CN=etcd-ca'", findings[1]);
+        Wording.Approve(findings[0]);
+        Wording.Approve(findings[1]);
         Assert.Equal(5, findings.Count);
         Assert.Equal(EtcdChange.Updated, (await Ensure(CertificateReplacement.Invalid)).Status);
         Assert.Equal(EtcdChange.Unchanged, (await Ensure()).Status);
@@ -193,7 +193,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         await Ensure();
         IReadOnlyList<string> findings = await Findings(Make.Now.AddYears(2));
         Assert.Equal(4, findings.Count);
-        Assert.Equal("etcd/server.crt: expired on 2027-11-23 05:19:51 UTC", findings[0]);
+        Wording.Approve(findings[0]);
     }
 
     // Case 10.
@@ -202,7 +202,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
     {
         await Ensure();
         File.WriteAllText(ServerCertificate, "garbage\n");
-        Assert.Equal(["etcd/server.crt: no certificate in PEM format"], await Findings());
+        Wording.Approve(await Findings());
     }
 
     // Case 13: kubeadm does not compare key and certificate.
@@ -213,7 +213,7 @@ public sealed class CertificateSetTests : IAsyncLifetime
         await _staging.Certificates(_topology, _topology.Members[1], Make.Now).EnsureAsync(CertificateReplacement.None, default);
         File.Copy(_staging.KeyPath(_topology.Members[1], KubeadmCertificates.ServerName), ServerKey, overwrite: true);
 
-        Assert.Equal(["etcd/server.crt: the key belongs to another certificate"], await Findings());
+        Wording.Approve(await Findings());
     }
 
     [Fact]

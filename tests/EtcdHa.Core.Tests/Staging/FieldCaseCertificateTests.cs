@@ -24,8 +24,8 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     public void Dispose() => _temporary.Dispose();
 
     [Theory]
-    [InlineData("secp256k1", "KeyAlgorithmUnsupported", "key algorithm ECDSA on secp256k1 is not supported")]
-    [InlineData("brainpoolP256r1", "KeyAlgorithmUnsupported", "ECDSA on brainpoolP256r1")]
+    [InlineData("secp256k1", "KeyAlgorithmUnsupported", "secp256k1")]
+    [InlineData("brainpoolP256r1", "KeyAlgorithmUnsupported", "brainpoolP256r1")]
     [InlineData("secp224r1", null, "")]
     [InlineData("secp521r1", null, "")]
     public async Task B02_A_CA_on_a_curve_that_Go_has_not_is_refused_with_its_name(string curve, string? error, string text)
@@ -52,7 +52,8 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
 
         string message = Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message;
 
-        Assert.Contains("certificate 2, which has a key on secp256k1", message, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains("secp256k1", message, StringComparison.OrdinalIgnoreCase);
+        Wording.Approve(message, "(?i)secp256k1");
     }
 
     [Fact]
@@ -93,7 +94,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
             return;
         }
 
-        Assert.Contains("extended key usage", Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message, StringComparison.Ordinal);
+        Wording.Approve(Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message);
     }
 
     [Theory]
@@ -133,11 +134,13 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
     [Theory]
     [InlineData("subjectKeyIdentifier=critical,hash", "2.5.29.14")]
     [InlineData("tlsfeature=critical,status_request", "1.3.6.1.5.5.7.1.24")]
-    public async Task A_CA_with_a_critical_extension_that_etcd_does_not_take_is_refused(string extension, string identifier)
+    public async Task A_CA_with_a_critical_extension_that_etcd_rejects_is_refused(string extension, string identifier)
     {
         string ca = await AuthorityAsync(extension);
 
-        Assert.Contains("critical extension " + identifier, Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message, StringComparison.Ordinal);
+        string message = Assert.Throws<EtcdCertificateException>(() => Import(ca)).Message;
+        Wording.Mentions(message, identifier);
+        Wording.Approve(message);
     }
 
     [Fact]
@@ -148,14 +151,14 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
 
         Action import = await SignedAsync(ca, KubeadmCertificates.ServerName, "-copy_extensions", "copy", "-extfile", _temporary["ext"]);
 
-        Assert.Contains("critical extension 1.2.3.4", Assert.Throws<EtcdCertificateException>(import).Message, StringComparison.Ordinal);
+        Wording.Approve(Assert.Throws<EtcdCertificateException>(import).Message);
     }
 
     [Theory]
     [InlineData("sha256", "32", true)]
     [InlineData("sha512", "64", true)]
     [InlineData("sha256", "20", false)]
-    public async Task B05_An_RSASSA_PSS_signature_is_taken_where_Go_takes_it(string hash, string salt, bool isRight)
+    public async Task B05_An_RSASSA_PSS_signature_is_accepted_where_Go_accepts_it(string hash, string salt, bool isRight)
     {
         string ca = await AuthorityAsync(curve: null);
         Action import = await SignedAsync(
@@ -166,14 +169,14 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
             return;
         }
 
-        Assert.Contains("RSA-PSS is not accepted by etcd", Assert.Throws<EtcdCertificateException>(import).Message, StringComparison.Ordinal);
+        Wording.Approve(Assert.Throws<EtcdCertificateException>(import).Message);
     }
 
     [Theory]
-    [InlineData(KubeadmCertificates.HealthcheckClientName, "subjectAltName=DNS:kube-etcd-healthcheck-client\nextendedKeyUsage=clientAuth", "unexpected SAN: DNS kube-etcd-healthcheck-client")]
-    [InlineData(KubeadmCertificates.ApiServerClientName, "extendedKeyUsage=serverAuth,clientAuth", "extended key usage is serverAuth, clientAuth, not clientAuth")]
-    [InlineData(KubeadmCertificates.ServerName, "subjectAltName=DNS:infra0,DNS:localhost,IP:10.0.0.6,IP:127.0.0.1,IP:::1,DNS:infra0.corp.example\nextendedKeyUsage=serverAuth,clientAuth", "unexpected SAN: DNS infra0.corp.example")]
-    public async Task B08_B09_More_than_was_asked_for_is_a_warning(string name, string extensions, string warning)
+    [InlineData(KubeadmCertificates.HealthcheckClientName, "subjectAltName=DNS:kube-etcd-healthcheck-client\nextendedKeyUsage=clientAuth")]
+    [InlineData(KubeadmCertificates.ApiServerClientName, "extendedKeyUsage=serverAuth,clientAuth")]
+    [InlineData(KubeadmCertificates.ServerName, "subjectAltName=DNS:infra0,DNS:localhost,IP:10.0.0.6,IP:127.0.0.1,IP:::1,DNS:infra0.corp.example\nextendedKeyUsage=serverAuth,clientAuth")]
+    public async Task B08_B09_Extra_SANs_or_usages_cause_a_warning(string name, string extensions)
     {
         string ca = await AuthorityAsync();
         await File.WriteAllTextAsync(_temporary["ext"], extensions, TestContext.Current.CancellationToken);
@@ -181,7 +184,7 @@ public sealed partial class FieldCaseCertificateTests : IDisposable
 
         (await SignedAsync(ca, name, warnings, "-extfile", _temporary["ext"]))();
 
-        Assert.Contains(warning, Assert.Single(warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(warnings));
     }
 
     [Theory]

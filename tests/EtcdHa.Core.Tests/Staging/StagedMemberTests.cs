@@ -40,7 +40,8 @@ public sealed class StagedMemberTests : IDisposable
 
         EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => StagedMember.Read(_folder.Path, Member, includeCaKey: true));
 
-        Assert.Equal(("StagingFileMissing", $"infra0: {_folder[file]} is missing from the staging folder."), (error.ErrorId, error.Message));
+        Assert.Equal("StagingFileMissing", error.ErrorId);
+        Wording.Mentions(error.Message, $"infra0: {_folder[file]} ");
         Assert.StartsWith($"Run {command} ", error.RecommendedAction, StringComparison.Ordinal);
     }
 

@@ -36,7 +36,7 @@ public sealed class StagedTopologyTests
     [InlineData("none", "-", "none")]
     [InlineData("none", "none", "none")]
     [InlineData("none", "xyz", null)]
-    public void The_folders_token_wins_over_one_that_was_made_up_and_never_over_one_that_was_given(string given, string staged, string? result)
+    public void The_staged_token_replaces_a_generated_token_but_never_a_specified_token(string given, string staged, string? result)
     {
         using var folder = new TemporaryFolder();
         string staging = folder["staging"];
@@ -48,9 +48,8 @@ public sealed class StagedTopologyTests
         if (result is null)
         {
             EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => StagedTopology.Resolve(With(given), staging));
-            string requested = given switch { "new" => "a new token", "made:abc" => "abc", _ => given };
             Assert.Equal("StagingTokenMismatch", error.ErrorId);
-            Assert.Equal($"The staging folder {staging} uses the initial-cluster-token {staged}, but the topology specifies {requested}.", error.Message);
+            Wording.Approve(error.Message);
             return;
         }
 
@@ -65,11 +64,12 @@ public sealed class StagedTopologyTests
     }
 
     [Fact]
-    public void A_token_still_to_be_made_is_refused_where_it_would_be_another_one_the_next_time()
+    public void A_token_that_is_not_generated_yet_is_refused_where_it_would_not_be_saved()
     {
         EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => StagedTopology.RequireToken(With("new")));
 
-        Assert.Equal(("StagingTokenMissing", "The topology of infra0,infra1,infra2 has no initial-cluster-token yet."), (error.ErrorId, error.Message));
+        Assert.Equal("StagingTokenMissing", error.ErrorId);
+        Wording.Mentions(error.Message, "infra0,infra1,infra2", "initial-cluster-token");
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class HostFanOutTests : IDisposable
         });
         Assert.Equal(["a0", "c2"], result.As<string>().Order());
         ErrorRecord error = Assert.Single(result.Errors);
-        Assert.StartsWith("b1: The CA certificate for verifying etcd", error.ErrorDetails.Message, StringComparison.Ordinal);
+        Wording.Approve(error.ErrorDetails.Message);
         Assert.Equal("b1", error.TargetObject);
         Assert.Null(result.Terminating);
     }

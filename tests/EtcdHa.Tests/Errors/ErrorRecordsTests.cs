@@ -47,15 +47,15 @@ public class ErrorRecordsTests
         Assert.Equal("PathNotFound", record.FullyQualifiedErrorId);
         Assert.Equal("/a", record.TargetObject);
         Assert.Equal("/b", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a") { Subject = "/b" }, "other").TargetObject);
-        Assert.Equal("The file or folder '/a' does not exist.", record.ErrorDetails.Message);
-        Assert.StartsWith("Check the path", record.ErrorDetails.RecommendedAction);
+        Wording.Approve(record.ErrorDetails.Message);
+        Wording.Approve(record.ErrorDetails.RecommendedAction);
     }
 
     [Fact]
     public void The_host_is_named_once()
     {
-        Assert.Equal("infra0: The file or folder '/a' does not exist.", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a"), null, "infra0").ErrorDetails.Message);
-        Assert.Equal("The file or folder 'infra0' does not exist.", ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "infra0"), null, "infra0").ErrorDetails.Message);
+        Wording.Approve(ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "/a"), null, "infra0").ErrorDetails.Message);
+        Wording.Approve(ErrorRecords.From(new EtcdStagingException(EtcdError.PathNotFound, "infra0"), null, "infra0").ErrorDetails.Message);
     }
 
     [Fact]

@@ -186,7 +186,7 @@ public sealed class ApprovedViewTests
         string shown = session.Invoke($"[cultureinfo]::CurrentCulture = 'en-US'; $PSStyle.OutputRendering = 'PlainText'; {script} | Out-String -Width 100").RequireNoErrors().Text();
         string text = string.Join('\n', shown.ReplaceLineEndings("\n").Trim('\n').Split('\n').Select(line => line.TrimEnd())) + "\n";
         string file = Path.Combine(Folder, $"{name}.txt");
-        if (Environment.GetEnvironmentVariable("ETCDHA_APPROVE") == "1")
+        if (Wording.IsApproving)
         {
             Directory.CreateDirectory(Folder);
             System.IO.File.WriteAllText(file, text);

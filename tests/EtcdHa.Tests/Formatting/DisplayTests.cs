@@ -29,13 +29,13 @@ public sealed class DisplayTests : IDisposable
         Assert.Equal("infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8, infra3=10.0.0.9, infra4=10.0.0.10", Display.Members(Topology));
 
     [Fact]
-    public void What_is_left_to_a_default_is_said_and_not_left_blank()
+    public void Default_settings_are_shown_instead_of_blanks()
     {
         Assert.Equal("default", Display.OrDefault(null));
         Assert.Equal("2379", Display.OrDefault(2379));
         Assert.Equal("a, b", Display.OrDefault(new[] { "a", "b" }));
         Assert.Equal("default", Display.Ssh(new EtcdSshSettings()));
-        Assert.Equal("user ubuntu, identity k1, k2, timeout 10s", Display.Ssh(new EtcdSshSettings
+        Wording.Approve(Display.Ssh(new EtcdSshSettings
         {
             UserName = "ubuntu",
             IdentityFile = ["k1", "k2"],

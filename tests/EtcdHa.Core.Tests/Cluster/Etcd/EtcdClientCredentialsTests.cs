@@ -74,8 +74,8 @@ public sealed class EtcdClientCredentialsTests : IDisposable
 
         Assert.Null(FaultOfServer(intermediate, trusting));
         Assert.Null(CertificateFault.OfClient(trusting, DateTimeOffset.UtcNow));
-        Assert.StartsWith("server certificate is not signed by the etcd CA", FaultOfServer(namesake, trusting), StringComparison.Ordinal);
-        Assert.StartsWith("server certificate is not signed by the etcd CA", FaultOfServer(_ca, trusting), StringComparison.Ordinal);
+        Wording.Approve(FaultOfServer(namesake, trusting));
+        Wording.Approve(FaultOfServer(_ca, trusting));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Spec.Topology;
 using Etcdserverpb;
@@ -152,14 +153,14 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task A_ca_that_did_not_sign_the_server_is_told_from_one_that_did_although_their_names_are_equal()
+    public async Task A_server_certificate_from_another_CA_with_the_same_name_is_rejected()
     {
         using var other = new TestCa();
         using EtcdClientCredentials credentials = other.Client(clientCa: _ca);
 
         EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
 
-        Assert.Equal("server certificate is not signed by the etcd CA (its issuer is CN=etcd-ca)", row.Error);
+        Wording.Approve(row.Error);
         Assert.False(row.Healthy);
     }
 
@@ -171,9 +172,9 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
 
         EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Never).Guarded();
 
-        Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: it is not signed by the etcd CA \(its issuer is CN=etcd-ca\)$", row.Error);
+        ApproveRefusal(row.Error);
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit));
-        Assert.Contains("server refused the client certificate", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, row.Error.Split(" (")[0].Split(':')[0]);
     }
 
     [Fact]
@@ -183,7 +184,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
 
         EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
 
-        Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: it expired on 2025-01-02T03:04:05Z$", row.Error);
+        ApproveRefusal(row.Error);
     }
 
     [Fact]
@@ -193,8 +194,11 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
 
         EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
 
-        Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: it is not for client authentication", row.Error);
+        ApproveRefusal(row.Error);
     }
+
+    // The name of the TLS alert comes from the platform, and is missing if the connection closes first.
+    private static void ApproveRefusal(string error) => Wording.Approve(Regex.Replace(error, @" \([a-z ]+\)(?=:)", ""));
 
     [Fact]
     public async Task Fault12_An_expired_server_certificate_is_named_with_the_day()
@@ -219,8 +223,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         Assert.True(valid.Healthy, valid.Error);
         Assert.True(byName.Healthy, byName.Error);
         Assert.Equal(_cluster.Endpoints[0].ToString(), valid.Endpoint);
-        Assert.Equal(
-            $"server certificate is not valid for 10.0.0.6 (valid for localhost, infra0.example.com, {_cluster.Addresses[0]})", wrong.Error);
+        Wording.Approve(wrong.Error.Replace($"{_cluster.Addresses[0]}", "<address>", StringComparison.Ordinal));
         Assert.Equal(3, relay.Accepted);
         await HangGuard.UntilAsync(() => relay.Open == 0);
 
@@ -249,7 +252,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
     }
 
     [Fact]
-    public async Task A_member_that_was_once_a_cluster_of_its_own_is_recognised_by_the_ids_although_it_is_healthy()
+    public async Task A_healthy_member_of_another_cluster_is_detected_by_its_IDs()
     {
         await using TestEtcdCluster split = await TestEtcdCluster.StartAsync(_ca, strayMember: 2);
         var topology = new EtcdTopology
@@ -264,7 +267,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
         IReadOnlyList<string> texts = BootstrapIds.Explain(
             topology, [.. rows.Select((row, i) => new RunningIds(topology.Members[i], row.ClusterId, row.MemberId))]);
         Assert.Equal(("", ""), (texts[0], texts[1]));
-        Assert.StartsWith($"infra2 runs in cluster {rows[2].ClusterId}, but the other members run in the topology's cluster {rows[0].ClusterId}", texts[2], StringComparison.Ordinal);
+        Wording.Approve(texts[2]!.Replace(rows[2].ClusterId!, "<own cluster>", StringComparison.Ordinal).Replace(rows[0].ClusterId!, "<topology's cluster>", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -86,35 +86,35 @@ public sealed class EtcdHealthFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_without_tls_is_told()
+    public async Task A_server_without_TLS_is_reported()
     {
         await using var plain = TestListener.Start(async (stream, stop) =>
             await stream.WriteAsync(Encoding.ASCII.GetBytes("HTTP/1.0 400 Bad Request\r\n\r\nClient sent no TLS\n"), stop));
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(plain), _credentials).Guarded();
 
-        Assert.Equal("server did not answer with TLS", row.Error);
+        Wording.Approve(row.Error);
     }
 
     [Fact]
-    public async Task A_server_that_closes_at_once_is_told()
+    public async Task A_server_that_closes_the_connection_immediately_is_reported()
     {
         await using var closing = TestListener.Start((_, _) => Task.CompletedTask);
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(closing), _credentials).Guarded();
 
-        Assert.Equal("server closed the connection during the TLS handshake", row.Error);
+        Wording.Approve(row.Error);
     }
 
     [Fact]
-    public async Task Why_another_host_does_not_connect_is_told_in_its_own_words()
+    public async Task A_connection_failure_from_another_host_includes_the_error_of_that_host()
     {
         EtcdEndpoint closed = new(new Uri("https://10.0.0.6:2379"), (host, port, _) =>
             throw new EtcdSshException(EtcdError.SshUnreachableFromJumpHost, $"{host}:{port}", "ubuntu@10.0.0.10", "Connection refused"));
 
         EtcdEndpointHealth row = await _client.CheckAsync(closed, _credentials).Guarded();
 
-        Assert.Equal("10.0.0.6:2379 cannot be reached from ubuntu@10.0.0.10: Connection refused.", row.Error);
+        Wording.Approve(row.Error);
     }
 
     [Fact]
@@ -134,13 +134,13 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
     [Integration]
     [Fact]
-    public async Task A_server_that_closes_after_the_handshake_without_a_word_may_have_refused_the_client_certificate()
+    public async Task A_connection_closed_after_the_handshake_is_reported_as_a_possible_certificate_refusal()
     {
         await using TestListener refusing = Tls(acceptClient: false, (_, _) => Task.CompletedTask);
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(refusing), _credentials).Guarded();
 
-        Assert.Equal("server closed the connection; it may have refused the client certificate", row.Error);
+        Wording.Approve(row.Error);
     }
 
     [Integration]
@@ -151,7 +151,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(http1), _credentials).Guarded();
 
-        Assert.Equal("server does not offer HTTP/2, so it is not an etcd client port", row.Error);
+        Wording.Approve(row.Error);
     }
 
     [Integration]
@@ -162,7 +162,7 @@ public sealed class EtcdHealthFaultTests : IDisposable
 
         EtcdEndpointHealth row = await _client.CheckAsync(Endpoint(nameless, "localhost"), _credentials).Guarded();
 
-        Assert.Equal("server certificate is not valid for localhost (it has no SANs)", row.Error);
+        Wording.Approve(row.Error);
     }
 
     [Theory]

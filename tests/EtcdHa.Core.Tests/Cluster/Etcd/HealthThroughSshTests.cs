@@ -46,13 +46,13 @@ public sealed class HealthThroughSshTests(SshdFixture fixture) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Where_nobody_listens_the_host_says_so()
+    public async Task A_closed_port_is_reported_with_the_error_of_the_SSH_host()
     {
         await using ISshTransport transport = await new SshNetConnector().ConnectAsync(fixture.Sshd.Target(), Token);
 
         EtcdEndpointHealth row = await AskAsync(transport, 1, Token);
 
-        Assert.Equal($"127.0.0.1:1 cannot be reached from {fixture.Sshd.Target()}: Connection refused.", row.Error);
+        Wording.Mentions(row.Error, "127.0.0.1:1 ", $" {fixture.Sshd.Target()}: Connection refused.");
     }
 
     private async Task<EtcdEndpointHealth> AskAsync(ISshTransport transport, int port, CancellationToken cancellationToken)

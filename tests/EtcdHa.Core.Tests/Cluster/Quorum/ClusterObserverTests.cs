@@ -15,7 +15,8 @@ public sealed class ClusterObserverTests
     {
         EtcdQuorumMember third = await UncountedAsync(memberId: "1", clusterId: "c");
 
-        Assert.Equal((EtcdServingState.Unknown, "a different member, 1, responds at this member's URL"), (third.ServingState, third.Reason));
+        Assert.Equal(EtcdServingState.Unknown, third.ServingState);
+        Wording.Approve(third.Reason);
     }
 
     [Theory]
@@ -25,7 +26,8 @@ public sealed class ClusterObserverTests
     {
         EtcdQuorumMember third = await UncountedAsync(memberId, clusterId: "d");
 
-        Assert.Equal((EtcdServingState.NotServing, "the member belongs to another cluster, d"), (third.ServingState, third.Reason));
+        Assert.Equal(EtcdServingState.NotServing, third.ServingState);
+        Wording.Approve(third.Reason);
     }
 
     private async Task<EtcdQuorumMember> UncountedAsync(string memberId, string clusterId)

@@ -66,7 +66,7 @@ public sealed class MemberStatusesTests
 
         Assert.Equal(JoinFailed, found.State);
         Assert.Contains(log, found.Reason, StringComparison.Ordinal);
-        Assert.StartsWith("Run Repair-EtcdMember", found.Remedy, StringComparison.Ordinal);
+        Wording.Approve(found.Remedy);
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class MemberStatusesTests
 
         Assert.Equal(DataLost, found.State);
         Assert.Contains(log, found.Reason, StringComparison.Ordinal);
-        Assert.StartsWith("Run Repair-EtcdMember", found.Remedy, StringComparison.Ordinal);
+        Wording.Approve(found.Remedy);
     }
 
     [Fact]

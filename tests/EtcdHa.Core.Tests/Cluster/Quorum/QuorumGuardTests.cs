@@ -208,7 +208,7 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
-    public async Task Members_that_serve_again_after_a_loss_are_disturbed_one_at_a_time()
+    public async Task Members_that_recover_after_quorum_loss_are_disrupted_one_at_a_time()
     {
         await using TestCluster cluster = await RunningAsync();
         await using ClusterHosts hosts = cluster.Connections();
@@ -224,7 +224,7 @@ public sealed class QuorumGuardTests
         }));
 
         Assert.Equal((1, 3), (most, all));
-        Assert.StartsWith("The cluster has lost its quorum", Assert.Single(_warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(_warnings));
     }
 
     [Fact]

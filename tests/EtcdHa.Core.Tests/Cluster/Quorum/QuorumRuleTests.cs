@@ -80,14 +80,15 @@ public sealed partial class QuorumRuleTests
     {
         EtcdQuorumDecision add = Decide(View("NSS"), Add);
 
-        Assert.Equal((Wait, "2 of 4 voters are healthy once a member is added, quorum 3: infra0: down"), (add.Verdict, add.Text));
-        Assert.Equal("Bring up infra0 first, or remove it (Remove-EtcdMember) or replace it (Repair-EtcdMember).", add.Remedy);
+        Assert.Equal(Wait, add.Verdict);
+        Wording.Approve(add.Text);
+        Wording.Approve(add.Remedy);
         Assert.Equal(Allow, Decide(View("NSS"), Remove).Verdict);
     }
 
     [Fact]
     public void Fault48_A_healthy_member_is_not_removed_beside_a_dead_one()
-        => Assert.Equal("Wait: 1 of 2 voters are healthy once infra0 is removed, quorum 2: infra2: down", Decide(View("SSN"), Remove).ToString());
+        => Wording.Approve(Decide(View("SSN"), Remove).ToString());
 
     [Fact]
     public void Members_that_the_topology_does_not_have_count()

@@ -206,7 +206,7 @@ public sealed partial class SafetyRulesTests
         AssertAllows(FreshnessRule.OfClusterId, With(two, Uninstalled(restored[2])));
         AssertAllows(FreshnessRule.OfClusterId, With(two, WithCa(restored[2], OtherCa())));
         AssertAllows(FreshnessRule.OfClusterId, Facts(Three, Marked(restored[0])));
-        Assert.Contains("cluster ID b, and the topology has c", Text(FreshnessRule.OfClusterId, split, Operate));
+        Wording.Approve(Text(FreshnessRule.OfClusterId, split, Operate));
     }
 
     [Fact]

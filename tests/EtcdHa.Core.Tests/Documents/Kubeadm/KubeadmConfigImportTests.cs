@@ -11,13 +11,13 @@ public sealed class KubeadmConfigImportTests
     [Theory]
     [InlineData("kubeadm-1.36.3")]
     [InlineData("kubeadm-1.32.13")]
-    public void The_pages_three_files_become_the_pages_topology(string version)
+    public void The_three_files_of_the_kubeadm_guide_are_imported_as_its_topology(string version)
     {
         ValidatedTopology read = Read([.. Enumerable.Range(0, 3).Select(i => Golden.Text($"{version}/infra{i}/config.yaml"))]);
 
         EtcdTopology page = TopologyRules.Validate(Samples.Page("v" + version["kubeadm-".Length..])).Topology;
         Assert.Equal(TopologyFile.Write(page), TopologyFile.Write(read.Topology));
-        Assert.DoesNotContain(read.Warnings, w => w.Contains("No configuration file", StringComparison.Ordinal));
+        Wording.Approve(read.Warnings);
     }
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class KubeadmConfigImportTests
         ValidatedTopology read = Read(text);
 
         Assert.Equal(["infra0", "infra1", "infra2"], read.Topology.Members.Select(m => m.Name));
-        Assert.Contains(read.Warnings, w => w.Contains("No configuration file was specified for infra", StringComparison.Ordinal));
+        Wording.Approve(read.Warnings);
         EtcdMember member = read.Topology.Members.Single(m => text.Contains($"    name: {m.Name}\n", StringComparison.Ordinal));
         Assert.Equal(text, KubeadmConfigWriter.Write(read.Topology, member));
     }
@@ -86,22 +86,22 @@ public sealed class KubeadmConfigImportTests
     public void Many_topologies_come_back_from_every_api_version(string version, string api) => A_topology_comes_back_from_every_api_version(version, api);
 
     [Theory]
-    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2380", "etcd will listen only on https://10.0.0.6:2380")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://0.0.0.0:2379", "etcd will listen only on https://10.0.0.6:2379")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://10.0.0.6:2379, http://127.0.0.1:2379", "also includes http://127.0.0.1:2379.")]
-    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://localhost:2379,https://10.0.0.6:2379", "also includes https://localhost:2379.")]
-    [InlineData("value: new", "value: existing", "only on a member's first start")]
-    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0", "uses the values from initial-cluster")]
-    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1", "is treated as v1.36.3")]
-    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9", "is treated as v1.36.3")]
-    public void B14_B15_B18_What_people_have_and_a_topology_has_not_is_a_warning(string page, string theirs, string warning)
+    [InlineData("listen-peer-urls\n          value: https://10.0.0.6:2380", "listen-peer-urls\n          value: https://0.0.0.0:2380")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://0.0.0.0:2379")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://10.0.0.6:2379, http://127.0.0.1:2379")]
+    [InlineData("listen-client-urls\n          value: https://10.0.0.6:2379", "listen-client-urls\n          value: https://localhost:2379,https://10.0.0.6:2379")]
+    [InlineData("value: new", "value: existing")]
+    [InlineData("advertiseAddress: 10.0.0.6", "advertiseAddress: 0.0.0.0")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3+vmware.1")]
+    [InlineData("kubernetesVersion: v1.36.3", "kubernetesVersion: v1.36.3-eks-8cb36c9")]
+    public void B14_B15_B18_A_setting_that_a_topology_cannot_express_causes_a_warning(string page, string theirs)
     {
         string text = Golden.Text("kubeadm-1.36.3/infra0/config.yaml");
         Assert.Contains(page, text, StringComparison.Ordinal);
 
         ValidatedTopology read = Read(text.Replace(page, theirs, StringComparison.Ordinal));
 
-        Assert.Contains(read.Warnings, w => w.Contains(warning, StringComparison.Ordinal));
+        Wording.Approve(read.Warnings);
         Assert.Equal(TopologyFile.Write(Read(text).Topology), TopologyFile.Write(read.Topology));
     }
 
@@ -199,12 +199,12 @@ public sealed class KubeadmConfigImportTests
     }
 
     [Fact]
-    public void Another_kubernetes_version_brings_an_old_file_to_an_api_version_that_is_read()
+    public void Another_Kubernetes_version_upgrades_an_old_file_to_a_supported_API_version()
     {
         ValidatedTopology read = KubeadmConfigImport.Read([new("a.yaml", Golden.Text("kubeadm-1.20.2/old-v1beta1/config.yaml"))], "v1.36.3");
 
         Assert.Equal("v1beta4", read.Topology.KubeadmApiVersion);
-        Assert.Contains(read.Warnings, w => w.Contains("does not support v1beta1", StringComparison.Ordinal));
+        Wording.Approve(read.Warnings);
     }
 
     [Theory]
@@ -218,7 +218,7 @@ public sealed class KubeadmConfigImportTests
 
         EtcdTopologyException error = Refused("KubeadmConfigConflict", Golden.Text("kubeadm-1.36.3/infra0/config.yaml"), second);
 
-        Assert.Contains("0.yaml and 1.yaml have different values for " + what, error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "0.yaml", "1.yaml", what);
     }
 
     [Fact]
@@ -291,7 +291,7 @@ public sealed class KubeadmConfigImportTests
 
         EtcdTopologyException error = Refused("KubeadmConfigMemberDuplicate", text, text);
 
-        Assert.Contains("0.yaml and 1.yaml both configure member 'infra0'", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "0.yaml", "1.yaml", "'infra0'");
     }
 
     [Theory]

@@ -81,12 +81,12 @@ public sealed class KubeadmConfigReaderTests
     }
 
     [Theory]
-    [InlineData("certificatesDir: *nothing", "(3,18): the file is not valid YAML: the alias nothing without a preceding anchor")]
-    [InlineData("etcd: &a { local: *a }", "(3,19)")]
-    [InlineData("etcd:\n  <<: text", "(4,7)")]
-    [InlineData("etcd: { <<: { local: {} }, local: {}, local: {} }", "appears twice")]
-    public void An_alias_of_nothing_is_refused_with_its_place(string line, string said) => Assert.Contains(
-        said, Assert.Throws<EtcdTopologyException>(() => KubeadmConfigReader.Read(Cluster + line, "f")).Message, StringComparison.Ordinal);
+    [InlineData("certificatesDir: *nothing")]
+    [InlineData("etcd: &a { local: *a }")]
+    [InlineData("etcd:\n  <<: text")]
+    [InlineData("etcd: { <<: { local: {} }, local: {}, local: {} }")]
+    public void An_invalid_alias_or_merge_is_refused_with_its_position(string line)
+        => Wording.Approve(Assert.Throws<EtcdTopologyException>(() => KubeadmConfigReader.Read(Cluster + line, "f")).Message);
 
     [Fact]
     public void B19_Of_variables_with_one_name_the_last_is_taken_with_a_warning()
@@ -94,7 +94,7 @@ public sealed class KubeadmConfigReaderTests
         KubeadmConfigFile file = KubeadmConfigReader.Read(Cluster + "etcd: { local: { extraEnvs: [{ name: A, value: x }, { name: B, value: w }, { name: A, value: z }] } }", "f");
 
         Assert.Equal(["A=z", "B=w"], file.Config.ExtraEnvs.Select(e => e.ToString()));
-        Assert.Contains("variable A is set more than once", Assert.Single(file.Warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(file.Warnings));
     }
 
     [Fact]
@@ -140,11 +140,11 @@ public sealed class KubeadmConfigReaderTests
     [InlineData("v1alpha1", "v1.11")]
     [InlineData("v1alpha2", "v1.12")]
     [InlineData("v1alpha3", "v1.14")]
-    public void An_api_version_older_than_any_read_here_is_refused_with_kubeadms_advice(string api, string kubeadm)
+    public void An_unsupported_old_API_version_is_refused_with_the_kubeadm_migration_command(string api, string kubeadm)
     {
         EtcdTopologyException error = Refused($"apiVersion: kubeadm.k8s.io/{api}\nkind: ClusterConfiguration\n", "KubeadmConfigApiVersionTooOld");
 
-        Assert.Contains($"kubeadm {kubeadm}: run 'kubeadm config migrate", error.RecommendedAction, StringComparison.Ordinal);
+        Wording.Mentions(error.RecommendedAction, $"kubeadm {kubeadm}", "'kubeadm config migrate");
     }
 
     [Theory]
@@ -161,7 +161,7 @@ public sealed class KubeadmConfigReaderTests
             StringComparison.Ordinal);
 
     [Fact]
-    public void What_says_nothing_about_etcd_is_left_out_with_one_warning_of_fields_and_one_of_documents()
+    public void Fields_and_documents_unrelated_to_etcd_are_ignored_with_one_warning_each()
     {
         KubeadmConfigFile file = KubeadmConfigReader.Read(
             """
@@ -192,12 +192,7 @@ public sealed class KubeadmConfigReaderTests
             """,
             "config.yaml");
 
-        Assert.Equal(
-            [
-                "config.yaml: ignored document kinds that do not affect etcd: KubeletConfiguration, JoinConfiguration.",
-                "config.yaml: ignored fields that do not affect etcd: nodeRegistration.criSocket, nodeRegistration.taints, localAPIEndpoint.bindPort, timeouts.etcdAPICall, networking, apiServer.extraArgs.",
-            ],
-            file.Warnings);
+        Wording.Approve(file.Warnings);
     }
 
     [Fact]

@@ -65,14 +65,14 @@ public sealed class KubeletFilesTests
     [InlineData("v1.23.17", "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --cgroup-driver=systemd --container-runtime=remote --container-runtime-endpoint=unix:///var/run/containerd/containerd.sock")]
     [InlineData("v1.26.15", "--address=127.0.0.1 --pod-manifest-path=/etc/kubernetes/manifests --cgroup-driver=systemd --container-runtime=remote --container-runtime-endpoint=unix:///var/run/containerd/containerd.sock")]
     [InlineData("v1.27.0", "--config=/etc/kubernetes/kubelet-etcd.yaml")]
-    public void The_drop_in_of_each_generation_is_the_pages_where_nothing_is_found_and_nothing_given(string version, string arguments)
+    public void The_default_drop_in_of_each_generation_matches_the_kubeadm_guide(string version, string arguments)
     {
         var options = new KubeletOptions();
 
         KubeletSettings settings = KubeletSettingsResolver.Decide("infra0", options, version, "v1.36.3", []);
 
         Assert.Equal($"[Service]\nExecStart=\nExecStart=/usr/bin/kubelet {arguments}\nRestart=always\n", KubeletFiles.DropIn(options, settings));
-        Assert.Contains("no container runtime was found", Assert.Single(settings.Warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(settings.Warnings));
     }
 
     [Fact]

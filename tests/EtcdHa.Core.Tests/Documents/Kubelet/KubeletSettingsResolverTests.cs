@@ -11,15 +11,15 @@ public sealed class KubeletChoiceTests
     private static readonly ObservedRuntime CriDockerd = new(EtcdContainerRuntime.CriDockerd, "/var/run/cri-dockerd.sock", "systemd");
 
     [Fact]
-    public void A_page_with_a_flag_the_kubelet_removed_is_refused_with_flag_release_and_remedy()
+    public void A_drop_in_with_a_removed_kubelet_flag_is_refused_with_flag_release_and_remedy()
     {
         EtcdHostException error = Refused(new KubeletOptions(Generation: EtcdKubeletGeneration.Flags113), "v1.15.0", Docker);
         Assert.Equal("KubeletFlagRemoved", error.ErrorId);
-        Assert.Contains("is v1.15.0, but the drop-in of generation Flags113 uses --allow-privileged, which was removed in kubelet 1.15", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "v1.15.0", "Flags113", "--allow-privileged", " 1.15");
         Assert.Contains("-Generation Flags115", error.RecommendedAction, StringComparison.Ordinal);
 
         error = Refused(new KubeletOptions(Generation: EtcdKubeletGeneration.Flags123), "v1.27.0", Containerd);
-        Assert.Contains("--container-runtime, which was removed in kubelet 1.27", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "--container-runtime,", " 1.27");
         Assert.Contains("-Generation ConfigFile", error.RecommendedAction, StringComparison.Ordinal);
     }
 
@@ -94,11 +94,11 @@ public sealed class KubeletChoiceTests
     }
 
     [Fact]
-    public void A_driver_that_is_not_the_runtimes_is_refused_with_both_and_the_file()
+    public void A_cgroup_driver_that_differs_from_the_runtime_is_refused_with_both_drivers_and_the_file()
     {
         EtcdHostException error = Refused(new KubeletOptions(CgroupDriver: "cgroupfs"), "v1.33.1", Containerd);
         Assert.Equal("CgroupDriverMismatch", error.ErrorId);
-        Assert.Contains("cgroup driver is cgroupfs, but Containerd (unix:///run/containerd/containerd.sock) uses systemd", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
         Assert.Contains("/etc/containerd/config.toml", error.RecommendedAction, StringComparison.Ordinal);
     }
 
@@ -107,17 +107,17 @@ public sealed class KubeletChoiceTests
     {
         ObservedRuntime two = Containerd with { Version = new Version(2, 0, 0) };
         var options = new KubeletOptions(CgroupDriver: "cgroupfs");
-        Assert.Contains("gets its cgroup driver (systemd) from", Assert.Single(Decide(options, "v1.34.0", two).Warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(Decide(options, "v1.34.0", two).Warnings));
         Assert.Equal("CgroupDriverMismatch", Refused(options, "v1.33.9", two).ErrorId);
         Assert.Equal("CgroupDriverMismatch", Refused(options, "v1.34.0", Containerd).ErrorId);
     }
 
     [Fact]
-    public void A_driver_that_cannot_be_told_is_the_pages_with_a_warning()
+    public void An_unknown_cgroup_driver_defaults_to_the_kubeadm_guide_with_a_warning()
     {
         KubeletSettings settings = Decide(new KubeletOptions(), "v1.36.3", Containerd with { CgroupDriver = null });
         Assert.Equal("systemd", settings.CgroupDriver);
-        Assert.Contains("could not be determined", Assert.Single(settings.Warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(settings.Warnings));
         Assert.Empty(Decide(new KubeletOptions(CgroupDriver: "cgroupfs"), "v1.36.3", Containerd with { CgroupDriver = null }).Warnings);
     }
 

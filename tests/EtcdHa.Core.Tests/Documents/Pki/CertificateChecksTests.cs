@@ -20,32 +20,32 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
-    public void The_bounds_of_validity_belong_to_it()
+    public void The_validity_period_includes_its_bounds()
     {
         using PemWithKey leaf = Make.Leaf(_authority, _server);
         CertificateDocument document = CertificateDocument.TryRead(leaf.Pem, out _)!;
 
         Assert.Empty(Check(leaf.Pem, Make.Key(leaf), document.NotBefore));
         Assert.Empty(Check(leaf.Pem, Make.Key(leaf), document.NotAfter));
-        Assert.Equal(["expired on 2027-11-23 05:19:51 UTC"], Check(leaf.Pem, Make.Key(leaf), document.NotAfter.AddSeconds(1)));
-        Assert.Equal(["not valid before 2026-11-23 05:14:51 UTC"], Check(leaf.Pem, Make.Key(leaf), document.NotBefore.AddSeconds(-1)));
+        Wording.Approve(Check(leaf.Pem, Make.Key(leaf), document.NotAfter.AddSeconds(1)));
+        Wording.Approve(Check(leaf.Pem, Make.Key(leaf), document.NotBefore.AddSeconds(-1)));
     }
 
     [Theory]
-    [InlineData("", "no certificate in PEM format")]
-    [InlineData("garbage", "no certificate in PEM format")]
-    [InlineData("-----BEGIN TRUSTED CERTIFICATE-----\nAAAA\n-----END TRUSTED CERTIFICATE-----\n", "no certificate in PEM format (found TRUSTED CERTIFICATE)")]
-    [InlineData("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", "the certificate is damaged")]
-    [InlineData("-----BEGIN CERTIFICATE-----\n!!!!\n-----END CERTIFICATE-----\n", "no certificate in PEM format")]
-    public void Text_that_is_no_certificate_is_named_as_that(string text, string finding)
-        => Assert.Equal([finding], Check(text, null));
+    [InlineData("")]
+    [InlineData("garbage")]
+    [InlineData("-----BEGIN TRUSTED CERTIFICATE-----\nAAAA\n-----END TRUSTED CERTIFICATE-----\n")]
+    [InlineData("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")]
+    [InlineData("-----BEGIN CERTIFICATE-----\n!!!!\n-----END CERTIFICATE-----\n")]
+    public void Text_that_is_not_a_certificate_is_reported(string text)
+        => Wording.Approve(Check(text, null));
 
     [Fact]
     public void A_PKCS12_container_is_not_taken_for_a_certificate()
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using X509Certificate2 ca = Foreign.Authority(key, "CN=etcd-ca");
-        Assert.Equal(["the certificate is damaged"], Check(Pem.Write(Pem.Certificate, ca.Export(X509ContentType.Pkcs12)), null));
+        Wording.Approve(Check(Pem.Write(Pem.Certificate, ca.Export(X509ContentType.Pkcs12)), null));
     }
 
     [Fact]
@@ -54,44 +54,37 @@ public sealed class CertificateChecksTests : IDisposable
         using PemWithKey leaf = Make.Leaf(_authority, Make.Profile(KubeadmCertificates.ServerName, new EtcdMember("infra0", "10.0.0.9")));
         using PemWithKey other = Make.Leaf(_authority, _server);
 
-        Assert.Equal(["the key is missing", "SAN missing: IP 10.0.0.6", "unexpected SAN: IP 10.0.0.9"], Check(leaf.Pem, null));
-        Assert.Contains("the key belongs to another certificate", Check(leaf.Pem, Make.Key(other)));
+        Wording.Approve(Check(leaf.Pem, null));
+        Wording.Approve(Check(leaf.Pem, Make.Key(other)));
     }
 
     [Fact]
     public void Name_usage_and_algorithm_are_compared()
     {
         using PemWithKey client = Make.Leaf(_authority, Make.Profile(KubeadmCertificates.HealthcheckClientName));
-        Assert.Equal(
-            [
-                "key algorithm is ECDSA-P256, but the topology specifies RSA-2048",
-                "common name is 'kube-etcd-healthcheck-client', not 'infra0'",
-                "SAN missing: DNS infra0, DNS localhost, IP 10.0.0.6, IP 127.0.0.1, IP ::1",
-                "extended key usage is clientAuth, not serverAuth, clientAuth",
-            ],
-            CertificateChecks.CheckLeaf(client.Pem, Make.Key(client), _authority.Pem, _server, EtcdKeyAlgorithm.Rsa2048, Make.Now));
+        Wording.Approve(CertificateChecks.CheckLeaf(client.Pem, Make.Key(client), _authority.Pem, _server, EtcdKeyAlgorithm.Rsa2048, Make.Now));
     }
 
     [Fact]
-    public void A_CA_in_the_place_of_a_leaf_is_seen()
-        => Assert.Contains("the certificate is a CA, not a leaf certificate", Check(_authority.Pem, Make.Key(_authority)));
+    public void A_CA_used_as_a_leaf_certificate_is_reported()
+        => Wording.Approve(Check(_authority.Pem, Make.Key(_authority)));
 
     [Fact]
-    public void Another_CA_of_the_same_name_is_told_apart_by_its_signature()
+    public void Another_CA_with_the_same_name_is_detected_by_its_signature()
     {
         using PemWithKey stranger = Make.Authority();
         using PemWithKey leaf = Make.Leaf(stranger, _server);
 
-        Assert.Equal(["signed by another CA with the same name, 'CN=etcd-ca'"], Check(leaf.Pem, Make.Key(leaf)));
+        Wording.Approve(Check(leaf.Pem, Make.Key(leaf)));
     }
 
     [Fact]
-    public void A_CA_with_another_kind_of_key_is_told_apart()
+    public void A_CA_with_another_key_algorithm_is_detected()
     {
         using PemWithKey stranger = Make.Authority(EtcdKeyAlgorithm.Rsa2048);
         using PemWithKey leaf = Make.Leaf(stranger, _server);
 
-        Assert.Equal(["signed by another CA with the same name, 'CN=etcd-ca'"], Check(leaf.Pem, Make.Key(leaf)));
+        Wording.Approve(Check(leaf.Pem, Make.Key(leaf)));
     }
 
     [Fact]
@@ -101,9 +94,7 @@ public sealed class CertificateChecksTests : IDisposable
         string stranger = Foreign.Authority(key, "CN=etcdadm").ExportCertificatePem();
         using PemWithKey leaf = Make.Leaf(_authority, _server);
 
-        Assert.Equal(
-            ["issued by 'CN=etcd-ca', not by the CA 'CN=etcdadm'"],
-            CertificateChecks.CheckLeaf(leaf.Pem, Make.Key(leaf), stranger, _server, null, Make.Now));
+        Wording.Approve(CertificateChecks.CheckLeaf(leaf.Pem, Make.Key(leaf), stranger, _server, null, Make.Now));
     }
 
     [Fact]
@@ -124,7 +115,7 @@ public sealed class CertificateChecksTests : IDisposable
         der[name + 5] = (byte)'1';
         string tampered = Pem.Write(Pem.Certificate, der);
 
-        Assert.Contains("signed by another CA with the same name, 'CN=etcd-ca'", Check(tampered, Make.Key(leaf)));
+        Wording.Approve(Check(tampered, Make.Key(leaf)));
     }
 
     [Fact]
@@ -139,7 +130,7 @@ public sealed class CertificateChecksTests : IDisposable
         }
 
         string pem = Pem.Write(Pem.Certificate, der);
-        Assert.Contains("signature algorithm SHA-1 with RSA is not accepted by etcd", CertificateChecks.CheckLeaf(pem, null, pem, _server, null, Make.Now));
+        Wording.Approve(CertificateChecks.CheckLeaf(pem, null, pem, _server, null, Make.Now));
     }
 
     [Fact]
@@ -211,17 +202,17 @@ public sealed class CertificateChecksTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_cannot_be_read_says_why_and_shows_nothing_of_itself()
+    public void An_unreadable_key_is_reported_with_the_reason_and_without_its_content()
     {
         using RSA rsa = RSA.Create(2048);
         string encrypted = rsa.ExportEncryptedPkcs8PrivateKeyPem("secret", new PbeParameters(PbeEncryptionAlgorithm.Aes128Cbc, HashAlgorithmName.SHA256, 1));
 
-        Assert.Equal("the key is encrypted; kubeadm and etcd read only unencrypted keys", Problem(encrypted));
-        Assert.Equal("the key is encrypted; kubeadm and etcd read only unencrypted keys", Problem("-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----\n"));
-        Assert.Equal("no private key in PEM format", Problem(""));
-        Assert.Equal("the private key is damaged", Problem("-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n"));
-        Assert.Equal("the private key is damaged", Problem("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"));
-        Assert.Equal("key algorithm Ed25519 is neither RSA nor ECDSA", Problem(Foreign.Ed25519Key));
+        Wording.Approve(Problem(encrypted));
+        Wording.Approve(Problem("-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----\n"));
+        Wording.Approve(Problem(""));
+        Wording.Approve(Problem("-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n"));
+        Wording.Approve(Problem("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"));
+        Wording.Approve(Problem(Foreign.Ed25519Key));
     }
 
     private static string? Problem(string pem) => CertificateKey.FromPem(Encoding.ASCII.GetBytes(pem)).Problem;

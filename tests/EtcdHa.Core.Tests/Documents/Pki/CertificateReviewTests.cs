@@ -31,7 +31,7 @@ public sealed class CertificateReviewTests
 
         EtcdCertificateStatus foreign = Of(Leaf.Pem, other.Pem, Server);
         Assert.Equal((EtcdCertificateState.WrongCa, null), (foreign.State, foreign.CaSha256));
-        Assert.Equal("signed by another CA with the same name, 'CN=etcd-ca'", Assert.Single(foreign.Findings).Text);
+        Wording.Approve(Assert.Single(foreign.Findings).Text);
 
         using var root = new TestCa();
         using var intermediate = new TestCa(root);

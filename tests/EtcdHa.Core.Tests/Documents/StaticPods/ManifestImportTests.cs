@@ -130,7 +130,7 @@ public sealed class ManifestImportTests
     }
 
     [Fact]
-    public void Of_a_configuration_file_who_and_where_a_member_is_is_taken_over_and_the_rest_is_told()
+    public void Name_and_URLs_are_imported_from_a_configuration_file_and_other_settings_cause_a_warning()
     {
         ObservedMember[] members = Members(Golden.Text("kubeadm-1.36.3/infra0/etcd.yaml"));
         EtcdTopology expected = ManifestImport.Read(members, new()).Topology;
@@ -140,7 +140,7 @@ public sealed class ManifestImportTests
         ValidatedTopology read = ManifestImport.Read([members[0] with { Manifest = manifest, Settings = settings }, .. members.Skip(1)], new());
 
         Assert.Equal(TopologyFile.Write(expected), TopologyFile.Write(read.Topology));
-        Assert.StartsWith("infra0: etcd reads its settings from /etc/etcd/etcd.conf.yaml.", read.Warnings[0], StringComparison.Ordinal);
+        Wording.Approve(read.Warnings[0]);
     }
 
     [Theory]

@@ -31,48 +31,49 @@ public sealed class StagedClientTests : IDisposable
     [InlineData("apiserver-etcd-client.crt")]
     [InlineData("apiserver-etcd-client.key")]
     [InlineData("etcd/ca.crt")]
-    public async Task What_is_missing_is_told_with_the_command_that_makes_it(string name)
+    public async Task A_missing_file_is_reported_with_the_command_that_creates_it(string name)
     {
         await StageAsync();
         File.Delete(_folder["infra1/pki/" + name]);
 
         EtcdStagingException error = Assert.Throws<EtcdStagingException>(Read);
 
-        Assert.Equal(("StagingFileMissing", $"infra1: {_folder["infra1/pki/" + name]} is missing from the staging folder."), (error.ErrorId, error.Message));
+        Assert.Equal("StagingFileMissing", error.ErrorId);
+        Wording.Mentions(error.Message, $"infra1: {_folder["infra1/pki/" + name]} ");
         Assert.StartsWith("Run New-EtcdCertificateSet ", error.RecommendedAction, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("etcd/peer.key", "apiserver-etcd-client.key", "apiserver-etcd-client.crt: the key belongs to another certificate")]
-    [InlineData("etcd/server.crt", "apiserver-etcd-client.crt", "common name is 'infra1', not 'kube-apiserver-etcd-client'")]
-    [InlineData("etcd/healthcheck-client.crt", "apiserver-etcd-client.crt", "common name is 'kube-etcd-healthcheck-client', not 'kube-apiserver-etcd-client'")]
-    [InlineData("etcd/peer.crt", "etcd/ca.crt", "etcd/ca.crt: the certificate is not a certificate authority")]
-    public async Task A_file_in_the_place_of_another_is_told(string from, string to, string finding)
+    [InlineData("etcd/peer.key", "apiserver-etcd-client.key")]
+    [InlineData("etcd/server.crt", "apiserver-etcd-client.crt")]
+    [InlineData("etcd/healthcheck-client.crt", "apiserver-etcd-client.crt")]
+    [InlineData("etcd/peer.crt", "etcd/ca.crt")]
+    public async Task A_file_copied_over_another_is_reported(string from, string to)
     {
         await StageAsync();
         File.Copy(_folder["infra1/pki/" + from], _folder["infra1/pki/" + to], overwrite: true);
 
-        AssertWrong(finding);
+        AssertInvalid();
     }
 
     [Fact]
-    public async Task A_certificate_of_another_CA_or_another_time_is_told()
+    public async Task A_certificate_of_another_CA_or_outside_its_validity_period_is_reported()
     {
         await StageAsync();
-        AssertWrong("apiserver-etcd-client.crt: expired on 2027-11-23", Make.Now.AddYears(2));
-        AssertWrong("etcd/ca.crt: expired on", Make.Now.AddYears(20));
-        AssertWrong("apiserver-etcd-client.crt: not valid before", Make.Now.AddDays(-1));
+        AssertInvalid(Make.Now.AddYears(2));
+        AssertInvalid(Make.Now.AddYears(20));
+        AssertInvalid(Make.Now.AddDays(-1));
 
         File.WriteAllText(_folder["infra1/pki/etcd/ca.crt"], Make.Authority().Pem);
-        AssertWrong("apiserver-etcd-client.crt: signed by another CA");
+        AssertInvalid();
     }
 
-    private void AssertWrong(string finding, DateTimeOffset? now = null)
+    private void AssertInvalid(DateTimeOffset? now = null)
     {
         EtcdCertificateException error = Assert.Throws<EtcdCertificateException>(() => Read(now));
         Assert.Equal(("ClientFilesInvalid", (object)Member), (error.ErrorId, error.Subject));
         Assert.Contains(_folder["infra1/pki"], error.Message, StringComparison.Ordinal);
-        Assert.Contains(finding, error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
     }
 
     private StagedClient Read() => Read(null);

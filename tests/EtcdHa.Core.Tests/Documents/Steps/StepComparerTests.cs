@@ -30,15 +30,16 @@ public sealed class StepComparerTests
     }
 
     [Theory]
-    [InlineData("root:root", "644", true, "mode 0644, desired 0600")]
-    [InlineData("ubuntu:ubuntu", "600", true, "owner ubuntu:ubuntu, desired root:root")]
-    [InlineData("root:root", "600", false, "content differs")]
-    [InlineData("etcd:root", "640", false, "content differs; owner etcd:root, desired root:root; mode 0640, desired 0600")]
-    public void A_file_that_differs_is_replaced_and_every_difference_is_named(string owner, string mode, bool sameContent, string reason)
+    [InlineData("root:root", "644", true)]
+    [InlineData("ubuntu:ubuntu", "600", true)]
+    [InlineData("root:root", "600", false)]
+    [InlineData("etcd:root", "640", false)]
+    public void A_file_that_differs_is_replaced_and_every_difference_is_named(string owner, string mode, bool sameContent)
     {
         StepChange change = Compare(Key, File(owner, mode, sameContent ? Key.Sha256 : new string('0', 64)));
 
-        Assert.Equal((EtcdChange.Updated, reason), (change.Change, change.Reason));
+        Assert.Equal(EtcdChange.Updated, change.Change);
+        Wording.Approve(change.Reason);
     }
 
     [Fact]
@@ -74,11 +75,11 @@ public sealed class StepComparerTests
 
     [Fact]
     public void A_unit_is_restarted_when_its_file_was_placed_after_it_started_as_after_an_interrupted_run()
-        => Assert.Equal("configuration is newer than the running process", Compare(Kubelet, Running, configModifiedAt: 1001).Reason);
+        => Wording.Approve(Compare(Kubelet, Running, configModifiedAt: 1001).Reason);
 
     [Fact]
     public void A_unit_is_restarted_when_it_runs_without_the_drop_in()
-        => Assert.StartsWith("running without --config=", Compare(Kubelet, Running with { Arguments = ["/usr/bin/kubelet"] }, 1).Reason, StringComparison.Ordinal);
+        => Wording.Approve(Compare(Kubelet, Running with { Arguments = ["/usr/bin/kubelet"] }, 1).Reason);
 
     [Fact]
     public void A_unit_that_crash_loops_is_restarted()
@@ -95,7 +96,7 @@ public sealed class StepComparerTests
         IReadOnlyList<StepChange> changes = StepComparer.Compare([file, Kubelet], state);
 
         Assert.Equal([EtcdChange.Updated, EtcdChange.Restarted], changes.Select(c => c.Change));
-        Assert.Equal("configuration changed", changes[1].Reason);
+        Wording.Approve(changes[1].Reason);
     }
 
     private static PathState File(string owner, string mode, string sha256) => new(PathKind.File, owner, Convert.ToInt32(mode, 8), sha256, 1);

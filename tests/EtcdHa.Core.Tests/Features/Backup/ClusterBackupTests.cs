@@ -118,14 +118,14 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_quorum_and_with_an_alarm_it_is_told_what_the_backup_is_worth()
+    public async Task A_backup_without_quorum_or_with_an_alarm_causes_a_warning()
     {
         await using TestCluster cluster = await StartAsync();
         FakeHealth health = Health() with { IsHealthy = (_, _) => false, Alarms = () => ["NOSPACE"] };
         EtcdBackup backup = await TakeAsync(cluster, health, _files.Path);
         Assert.Equal((true, EtcdSnapshotHashCheck.Unknown), (backup.IsVerified, backup.Snapshot.HashCheck));
         Assert.Contains(_warnings, w => w.Contains("NOSPACE", StringComparison.Ordinal));
-        Assert.Contains(_warnings, w => w.Contains("no quorum", StringComparison.Ordinal));
+        Wording.Approve(_warnings);
     }
 
     [Fact]
@@ -143,7 +143,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task The_data_of_a_corrupt_leader_is_not_taken_while_most_members_agree_on_other()
+    public async Task A_corrupt_leader_is_not_backed_up_when_the_majority_has_different_data()
     {
         await using TestCluster cluster = await StartAsync(members: 3);
         int requested = 0;
@@ -160,8 +160,8 @@ public sealed class ClusterBackupTests : IDisposable
             _files.Path);
 
         Assert.Equal(("infra1", true, EtcdSnapshotHashCheck.Match), (backup.Source, backup.IsVerified, backup.Snapshot.HashCheck));
-        Assert.Contains("data of infra0", _warnings[0], StringComparison.Ordinal);
-        Assert.StartsWith("1 of 3 members have data that differs", _warnings[1], StringComparison.Ordinal);
+        Wording.Approve(_warnings[0]);
+        Wording.Approve(_warnings[1]);
     }
 
     [Fact]
@@ -215,7 +215,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Backups_that_hosts_took_come_the_newest_first_once_each_and_a_damaged_one_is_told()
+    public async Task Host_backups_are_copied_once_newest_first_and_a_damaged_backup_is_reported()
     {
         await using TestCluster cluster = await StartAsync();
         Assert.Equal("ScheduledBackupNotFound", (await Assert.ThrowsAsync<EtcdClusterException>(() => BringAsync(cluster, 1))).ErrorId);
@@ -226,7 +226,7 @@ public sealed class ClusterBackupTests : IDisposable
         // One that is whole is wanted.
         EtcdBackup newest = (await BringAsync(cluster, 1))[0];
         Assert.Equal(("infra1", "c", false, new DateTimeOffset(2026, 12, 23, 8, 0, 0, TimeSpan.Zero)), (newest.Source, newest.ClusterId, newest.IsVerified, newest.Time));
-        Assert.Contains(_warnings, w => w.Contains("data of infra1 is damaged", StringComparison.Ordinal));
+        Wording.Approve(_warnings);
 
         IReadOnlyList<EtcdBackup> all = await BringAsync(cluster, 9);
         Assert.Equal([newest.Path, all[1].Path], BackupFiles.FindIn(_files.Path).Select(b => b.Path));
@@ -235,7 +235,7 @@ public sealed class ClusterBackupTests : IDisposable
     }
 
     [Fact]
-    public async Task The_latest_data_of_the_hosts_own_cluster_comes_first_whatever_clocks_said_and_one_that_fails_keeps_no_other()
+    public async Task The_latest_data_of_the_cluster_comes_first_regardless_of_clocks_and_a_failure_does_not_block_other_backups()
     {
         await using TestCluster cluster = await StartAsync();
         string own = EtcdIds.Hex(WalBytes.Ids.ClusterId);
@@ -256,7 +256,7 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Equal([own, own], (await BringAsync(cluster, 2)).Select(b => b.ClusterId));
         Assert.Empty(_warnings);
         Assert.Equal([own, own, "c"], (await BringAsync(cluster, 3)).Select(b => b.ClusterId));
-        Assert.Contains("another cluster, c", Assert.Single(_warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(_warnings));
     }
 
     [Fact]

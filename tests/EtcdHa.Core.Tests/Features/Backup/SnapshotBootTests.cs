@@ -74,7 +74,7 @@ public sealed class SnapshotBootTests : IDisposable
     }
 
     [Fact]
-    public async Task No_program_is_run_of_an_etcd_that_only_names_the_members_directory()
+    public async Task No_program_is_run_from_an_etcd_that_only_names_the_members_directory()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using TestEtcdCluster etcd = await TestEtcdCluster.StartAsync(_ca, size: 1, host: host);
@@ -84,7 +84,7 @@ public sealed class SnapshotBootTests : IDisposable
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => BootAsync(host, etcd, Golden.PathOf(Snapshots + "snapshot.db"), _ => { }));
 
-        Assert.Contains("no running etcd", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
     }
 
     private static async Task<BootedSnapshot> BootAsync(TestHost host, TestEtcdCluster etcd, string path, Action<long> progress)

@@ -86,15 +86,15 @@ public sealed class CertificateInspectorTests : IDisposable
     }
 
     [Theory]
-    [InlineData("etcd/peer.crt", "rm", EtcdCertificateState.Missing, "missing")]
-    [InlineData("etcd/peer.crt", "truncate -s 0", EtcdCertificateState.Unreadable, "no certificate in PEM format")]
-    [InlineData("etcd/peer.key", "rm", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key is missing")]
-    [InlineData("etcd/peer.key", "truncate -s 9", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key cannot be read as an unencrypted private key")]
-    [InlineData("etcd/peer.key", "cp {server}", EtcdCertificateState.KeyMismatch, "its key /etc/kubernetes/pki/etcd/peer.key belongs to another certificate")]
-    [InlineData("etcd/peer.key", "chmod 640", EtcdCertificateState.InsecurePermissions, "mode of /etc/kubernetes/pki/etcd/peer.key is 0640")]
-    [InlineData("etcd/peer.crt", "chmod 666", EtcdCertificateState.InsecurePermissions, "its mode is 0666")]
-    public async Task What_is_wrong_with_a_file_is_one_typed_finding_and_a_dead_member_a_row(
-        string name, string fault, EtcdCertificateState state, string text)
+    [InlineData("etcd/peer.crt", "rm", EtcdCertificateState.Missing)]
+    [InlineData("etcd/peer.crt", "truncate -s 0", EtcdCertificateState.Unreadable)]
+    [InlineData("etcd/peer.key", "rm", EtcdCertificateState.KeyMismatch)]
+    [InlineData("etcd/peer.key", "truncate -s 9", EtcdCertificateState.KeyMismatch)]
+    [InlineData("etcd/peer.key", "cp {server}", EtcdCertificateState.KeyMismatch)]
+    [InlineData("etcd/peer.key", "chmod 640", EtcdCertificateState.InsecurePermissions)]
+    [InlineData("etcd/peer.crt", "chmod 666", EtcdCertificateState.InsecurePermissions)]
+    public async Task A_file_problem_is_one_typed_finding_and_a_dead_member_is_a_row(
+        string name, string fault, EtcdCertificateState state)
     {
         await using TestHost host = await HostAsync("127.0.0.1");
         string[] words = fault.Replace("{server}", host[Pki + "etcd/server.key"], StringComparison.Ordinal).Split(' ');
@@ -103,7 +103,9 @@ public sealed class CertificateInspectorTests : IDisposable
         EtcdCertificateStatus[] rows = await LookAsync(host, TopologyOf("127.0.0.1") with { ClientPort = 1, PeerPort = 2 });
 
         EtcdCertificateStatus row = Assert.Single(rows, r => r.Source == EtcdCertificateSource.Host && r.State != EtcdCertificateState.Ok);
-        Assert.Equal((Pki + "etcd/peer.crt", new EtcdCertificateFinding(state, text)), (row.Path, Assert.Single(row.Findings)));
+        EtcdCertificateFinding finding = Assert.Single(row.Findings);
+        Assert.Equal((Pki + "etcd/peer.crt", state), (row.Path, finding.State));
+        Wording.Approve(finding.Text);
         Assert.Equal(
             ["dial tcp 127.0.0.1:1: connect: connection refused", "dial tcp 127.0.0.1:2: connect: connection refused"],
             rows.Where(r => r.State == EtcdCertificateState.NotServed).Select(r => r.Findings[0].Text));

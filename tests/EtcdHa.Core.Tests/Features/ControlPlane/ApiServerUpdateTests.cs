@@ -8,11 +8,11 @@ public sealed class ApiServerUpdateTests
         new() { Endpoint = "https://10.0.0.6:2379", Member = new("infra0", "10.0.0.6"), Healthy = true, Took = default, ClusterId = "a1", IsLearner = false };
 
     [Fact]
-    public void A_healthy_learner_and_a_healthy_member_of_another_cluster_serve_no_API_server()
+    public void A_learner_or_a_member_of_another_cluster_is_unusable_for_the_API_server()
     {
         Assert.Equal("", ApiServerUpdate.DescribeUnusableMembers([Served, Served]));
-        Assert.Equal("infra0: the member is a learner", ApiServerUpdate.DescribeUnusableMembers([Served, Served with { IsLearner = true }]));
-        Assert.Equal("the members belong to different clusters: a1, b2", ApiServerUpdate.DescribeUnusableMembers([Served, Served with { ClusterId = "b2" }]));
+        Wording.Approve(ApiServerUpdate.DescribeUnusableMembers([Served, Served with { IsLearner = true }]));
+        Wording.Approve(ApiServerUpdate.DescribeUnusableMembers([Served, Served with { ClusterId = "b2" }]));
         Assert.Equal(
             "infra0: connection refused", ApiServerUpdate.DescribeUnusableMembers([Served, Served with { Healthy = false, ClusterId = null, Error = "connection refused" }]));
     }

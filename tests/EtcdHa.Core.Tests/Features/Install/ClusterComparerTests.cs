@@ -51,9 +51,7 @@ public sealed class ClusterComparerTests
             manifest.Replace("--snapshot-count=10000", "--snapshot-count=5", StringComparison.Ordinal).Replace("registry.k8s.io/etcd", "registry.example/etcd", StringComparison.Ordinal),
             "600");
 
-        Assert.Equal(
-            ["Image image: registry.example/etcd:3.6.8-0, expected registry.k8s.io/etcd:3.6.8-0", "ManifestFlag --snapshot-count: 5, expected 10000", NotRunning],
-            await CompareAsync(cluster));
+        Wording.Approve(await CompareAsync(cluster));
 
         cluster.Host.Write(MemberSteps.ManifestPath, manifest.Replace("hostNetwork: true", "hostNetwork: false", StringComparison.Ordinal), "600");
         Assert.Contains("Manifest /etc/kubernetes/manifests/etcd.yaml: ", (await CompareAsync(cluster))[0], StringComparison.Ordinal);
@@ -63,7 +61,7 @@ public sealed class ClusterComparerTests
         Assert.Equal("ManifestFlag --snapshot-count: \uFFFD[2J, expected 10000", (await CompareAsync(cluster))[0]);
 
         cluster.Host.Write(MemberSteps.ManifestPath, "not a pod\n", "600");
-        Assert.Equal("Manifest /etc/kubernetes/manifests/etcd.yaml: not an etcd manifest, expected a pod that runs etcd", (await CompareAsync(cluster))[0]);
+        Wording.Approve((await CompareAsync(cluster))[0]);
     }
 
     [Fact]
@@ -96,7 +94,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task Another_CA_and_a_key_of_another_certificate_are_told()
+    public async Task Another_CA_and_a_mismatched_key_are_reported()
     {
         await using TestCluster cluster = await BuiltAsync();
         cluster.Host.Write("/etc/kubernetes/pki/etcd/peer.key", cluster.Host.Read("/etc/kubernetes/pki/etcd/server.key"), "600");
@@ -104,9 +102,7 @@ public sealed class ClusterComparerTests
 
         IReadOnlyList<string> rows = await CompareAsync(cluster);
 
-        Assert.Contains(rows, r => r.StartsWith("Key /etc/kubernetes/pki/etcd/peer.key: does not match", StringComparison.Ordinal));
-        Assert.Contains(rows, r => r.StartsWith("Certificate /etc/kubernetes/pki/etcd/ca.crt: the certificate is not a certificate authority", StringComparison.Ordinal));
-        Assert.Contains(rows, r => r.Contains("differs from the CA in the staging folder", StringComparison.Ordinal));
+        Wording.Approve(rows.Where(r => r.Contains("/etcd/peer.key:", StringComparison.Ordinal) || r.Contains("/etcd/ca.crt:", StringComparison.Ordinal)));
         Assert.DoesNotContain(rows, r => r.Contains("PRIVATE", StringComparison.Ordinal));
     }
 
@@ -128,7 +124,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task A_kubelet_that_does_not_run_and_a_drop_in_that_was_changed_are_told()
+    public async Task A_stopped_kubelet_and_a_changed_drop_in_are_reported()
     {
         await using TestCluster cluster = await BuiltAsync();
         cluster.Host.Write("/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf", "[Service]\n");
@@ -137,7 +133,7 @@ public sealed class ClusterComparerTests
         IReadOnlyList<string> rows = await CompareAsync(cluster);
 
         Assert.StartsWith("File /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf: sha256 ", rows[0], StringComparison.Ordinal);
-        Assert.Equal("Kubelet kubelet.service: configuration changed, expected running with its configuration", rows[1]);
+        Wording.Approve(rows[1]);
     }
 
     [Fact]
@@ -146,7 +142,7 @@ public sealed class ClusterComparerTests
         await using TestCluster cluster = await BuiltAsync();
         cluster.Host.Unit(load: "not-found", active: "inactive", sub: "dead", file: "");
 
-        Assert.Contains("kubelet.service was not found", (await CompareAsync(cluster))[0], StringComparison.Ordinal);
+        Wording.Approve((await CompareAsync(cluster))[0]);
     }
 
     [Fact]
@@ -162,7 +158,7 @@ public sealed class ClusterComparerTests
     }
 
     [Fact]
-    public async Task A_member_that_was_stopped_is_one_row_that_says_so()
+    public async Task A_stopped_member_is_reported_in_one_row()
     {
         await using TestCluster cluster = await BuiltAsync();
         File.Move(cluster.Host[MemberSteps.ManifestPath], cluster.Host[MemberSteps.StoppedManifestPath]);
@@ -172,19 +168,20 @@ public sealed class ClusterComparerTests
 
         EtcdDifference row = Assert.Single(rows);
         Assert.Equal((EtcdDifferenceKind.Process, EtcdCheckSeverity.Warning), (row.Kind, row.Severity));
-        Assert.StartsWith("stopped by Stop-EtcdMember", row.Actual, StringComparison.Ordinal);
+        Wording.Approve(row.Actual, Wording.Time);
     }
 
     [Fact]
-    public async Task Certificates_that_end_within_a_month_are_a_warning_of_comparison_and_plan_that_names_what_renews_them()
+    public async Task Certificates_that_expire_within_a_month_cause_a_warning_with_the_renewal_command()
     {
         await using TestCluster cluster = await BuiltAsync(TimeSpan.FromDays(10));
 
         EtcdDifference[] rows = [.. (await RowsAsync(cluster)).Where(r => r.Kind == EtcdDifferenceKind.Certificate)];
 
         Assert.Equal(4, rows.Length);
-        Assert.All(rows, r => Assert.Equal((EtcdCheckSeverity.Warning, "30 days or more (Update-EtcdCertificate renews it)"), (r.Severity, r.Expected)));
-        string warning = Assert.Single((await cluster.PlanAsync()).Warnings, w => w.StartsWith("Certificates expire within 30 days, ", StringComparison.Ordinal));
+        Assert.All(rows, r => Assert.Equal(EtcdCheckSeverity.Warning, r.Severity));
+        Wording.Approve(Assert.Single(rows.Select(r => r.Expected).Distinct()));
+        string warning = Assert.Single((await cluster.PlanAsync()).Warnings, w => w.Contains(" 30 ", StringComparison.Ordinal));
         Assert.Contains("infra0 etcd/peer, ", warning, StringComparison.Ordinal);
         Assert.Contains("Update-EtcdCertificate -Within 30d", warning, StringComparison.Ordinal);
     }

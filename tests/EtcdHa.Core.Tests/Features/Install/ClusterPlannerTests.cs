@@ -32,18 +32,16 @@ public sealed class ClusterPlannerTests
         Assert.Empty(cluster.Host.SystemctlCalls);
         Assert.Equal(Enumerable.Range(1, plan.Steps.Count), plan.Steps.Select(s => s.Number));
         Assert.Equal(plan.Steps.OrderBy(s => s.Phase).ToArray(), plan.Steps);
-        Assert.Equal(
-            ["Write the topology", "Write kubeadmcfg.yaml", "Create certificate authority", "Create certificates of infra0"],
-            plan.Steps.Where(s => s.Phase == EtcdPlanPhase.Workstation).Select(s => s.Action));
+        Wording.Approve(plan.Steps.Where(s => s.Phase == EtcdPlanPhase.Workstation).Select(s => s.Action));
         EtcdPlanStep key = plan.Steps.Single(s => s.Target == "/etc/kubernetes/pki/etcd/ca.key");
         Assert.Equal((null, null, "0600", "root:root"), (key.Before, key.After.Sha256, key.After.Mode, key.After.Owner));
         Assert.Contains($"+initialClusterToken: {plan.Topology.InitialClusterToken}\n", plan.Steps[0].Diff, StringComparison.Ordinal);
         Assert.All(plan.Steps.Where(s => s.Target.EndsWith(".yaml", StringComparison.Ordinal)), s => Assert.NotNull(s.After.Sha256));
         EtcdPlanStep manifest = plan.Steps[^1];
         Assert.Equal((MemberSteps.ManifestPath, EtcdChange.Created, false), (manifest.Target, manifest.Change, manifest.RestartsEtcd));
-        Assert.Equal("etcd on infra0 starts; 0 of 1 running, quorum 1", manifest.QuorumEffect);
+        Wording.Approve(manifest.QuorumEffect);
         Assert.Equal("kubelet.service", plan.Steps.Single(s => s.Change == EtcdChange.Restarted).RestartsUnit);
-        Assert.Matches(@"^Plan: \d+ to create, 1 kubelet restart on 1 host; no member is running yet\.$", plan.Summary);
+        Wording.Approve(plan.Summary);
     }
 
     [Fact]
@@ -55,11 +53,11 @@ public sealed class ClusterPlannerTests
         EtcdPlan plan = await cluster.PlanAsync();
 
         Assert.Empty(plan.Steps);
-        Assert.Equal("No changes: 1 host and the staging folder match the topology.", plan.Summary);
+        Wording.Approve(plan.Summary);
     }
 
     [Fact]
-    public async Task What_was_changed_on_the_host_is_a_step_with_before_after_reason_and_difference()
+    public async Task A_change_on_the_host_becomes_a_step_with_before_after_reason_and_diff()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         await TakeSingleStepsAsync(cluster);
@@ -73,7 +71,8 @@ public sealed class ClusterPlannerTests
         (EtcdPlanStep key, EtcdPlanStep pod) = (plan.Steps[0], plan.Steps[1]);
         Assert.Equal(("mode 0644, desired 0600", "0644", "0600", ""), (key.Reason, key.Before!.Mode, key.After.Mode, key.Diff));
         Assert.Equal(key.Before.Sha256, key.After.Sha256);
-        Assert.Equal(("content differs", Sha256(manifest)), (pod.Reason, pod.After.Sha256));
+        Assert.Equal(Sha256(manifest), pod.After.Sha256);
+        Wording.Approve(pod.Reason);
         Assert.Contains("-    - --snapshot-count=5\n+    - --snapshot-count=10000\n", pod.Diff, StringComparison.Ordinal);
     }
 

@@ -17,7 +17,7 @@ public sealed class InstallProcedureClusterTests
         EtcdPlan plan = await ChangedAsync(cluster);
 
         Assert.Equal((3, true), (plan.Steps.Count(s => s.RestartsEtcd), plan.KeepsQuorum));
-        Assert.All(plan.Steps.Where(s => s.RestartsEtcd), s => Assert.Equal($"etcd on {s.Member} restarts; 2 of 3 stay healthy, quorum 2", s.QuorumEffect));
+        Wording.Approve(plan.Steps.Where(s => s.RestartsEtcd).Select(s => $"{s.Member}: {s.QuorumEffect}"));
         EtcdRun run = await cluster.RunAsync(plan, health: new FakeHealth { Leader = "infra0" });
 
         Assert.Equal((EtcdRunOutcome.Completed, ""), (run.Outcome, run.Reason));
@@ -113,7 +113,7 @@ public sealed class InstallProcedureClusterTests
         EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan, health: new FakeHealth { IsHealthy = (_, m) => m.Name != "infra2" }));
 
         Assert.Equal("PlanOutdated", error.ErrorId);
-        Assert.Contains("loss of quorum: etcd on infra0 restarts; 1 of 3 stay healthy, quorum 2: QUORUM IS LOST", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
         Assert.Empty(_placed);
     }
 
@@ -125,7 +125,7 @@ public sealed class InstallProcedureClusterTests
 
         Assert.False(plan.KeepsQuorum);
         Assert.Contains("QUORUM IS LOST", plan.Summary, StringComparison.Ordinal);
-        Assert.Equal("etcd on infra0 restarts; 0 of 1 stay healthy, quorum 1: QUORUM IS LOST until the member recovers", Assert.Single(plan.Steps, s => s.RestartsEtcd).QuorumEffect);
+        Wording.Approve(Assert.Single(plan.Steps, s => s.RestartsEtcd).QuorumEffect);
         Assert.Equal(EtcdRunOutcome.Completed, (await cluster.RunAsync(plan, mayLoseQuorum: true)).Outcome);
         Assert.Equal(["infra0"], _placed);
     }
@@ -161,9 +161,7 @@ public sealed class InstallProcedureClusterTests
         EtcdRun run = await cluster.RunAsync(plan);
 
         Assert.Empty(_placed);
-        Assert.Equal(
-            "not started: 1 of 3 members are ready, and a new cluster needs 2",
-            run.Steps.First(r => r.Step.Member?.Name == "infra0" && r.Step.Phase == EtcdPlanPhase.StaticPod).Error);
+        Wording.Approve(run.Steps.First(r => r.Step.Member?.Name == "infra0" && r.Step.Phase == EtcdPlanPhase.StaticPod).Error);
     }
 
     private static void Fail(TestHost host) => host.Install("mv", "case $* in *server.key*) echo 'mv: No space left on device' >&2; exit 1 ;; esac; exec /usr/bin/mv \"$@\"");

@@ -27,14 +27,14 @@ public sealed class InstallProcedureTests
     }
 
     [Fact]
-    public async Task A_kubelet_that_has_ended_is_why_a_member_is_not_healthy()
+    public async Task A_stopped_kubelet_is_reported_as_the_cause_of_an_unhealthy_member()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdEndpointHealth row = new() { Endpoint = "", Member = cluster.Member, Healthy = false, Took = default, Error = "refused" };
 
         string why = await new UnhealthyReasons(cluster.Hosts).OfAsync(cluster.Topology, [row], default);
 
-        Assert.StartsWith("infra0: refused (the kubelet is not running;", why, StringComparison.Ordinal);
+        Wording.Approve(why);
     }
 
     [Fact]
@@ -85,9 +85,9 @@ public sealed class InstallProcedureTests
     }
 
     [Theory]
-    [InlineData("/etc/kubernetes/manifests/etcd.yaml", "was absent, but is now ubuntu:ubuntu 0644")]
-    [InlineData("/etc/kubernetes/pki/etcd/server.key", "was absent, but is now ubuntu:ubuntu 0644")]
-    public async Task A_host_that_changed_since_is_refused_by_name_before_anything_is_touched(string path, string expected)
+    [InlineData("/etc/kubernetes/manifests/etcd.yaml")]
+    [InlineData("/etc/kubernetes/pki/etcd/server.key")]
+    public async Task A_host_that_changed_since_is_refused_by_name_before_anything_is_touched(string path)
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         EtcdPlan plan = await cluster.PlanAsync();
@@ -97,7 +97,8 @@ public sealed class InstallProcedureTests
         EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan));
 
         Assert.Equal("PlanOutdated", error.ErrorId);
-        Assert.Contains($"infra0 (ubuntu@10.0.0.6): {path} {expected}", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, $"infra0 (ubuntu@10.0.0.6): {path} ", "ubuntu:ubuntu 0644");
+        Wording.Approve(error.Message);
         Assert.Equal(before, cluster.Host.Snapshot());
         Assert.False(Directory.Exists(cluster.StagingPath));
     }
@@ -133,7 +134,7 @@ public sealed class InstallProcedureTests
     }
 
     [Fact]
-    public async Task What_was_right_and_is_not_any_more_is_drift_too()
+    public async Task A_file_that_was_valid_at_planning_and_changed_later_is_drift()
     {
         await using TestCluster cluster = await TestCluster.CreateAsync();
         cluster.Topology = (await cluster.RunAsync(await cluster.PlanAsync())).Topology;
@@ -142,7 +143,7 @@ public sealed class InstallProcedureTests
 
         EtcdPlanException error = await Assert.ThrowsAsync<EtcdPlanException>(() => cluster.RunAsync(plan));
 
-        Assert.Contains("/etc/kubernetes/pki/etcd/peer.crt needed no change, but is now absent: absent", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
     }
 
     [Fact]

@@ -70,15 +70,15 @@ public sealed class MemberFilesTests
     }
 
     [Theory]
-    [InlineData("etcd/server.key", "absent", "missing")]
-    [InlineData("etcd/server.crt", "absent", "missing")]
-    [InlineData("etcd/server.key", "chmod 644", "mode 0644, expected 0600")]
-    [InlineData("etcd/peer.crt", "chown 1000:1000", "owner ubuntu:ubuntu, expected root:root")]
-    [InlineData("etcd/peer.crt", "empty", "no certificate in PEM format")]
-    [InlineData("etcd/ca.key", "key of etcd/peer", "does not match etcd/ca.crt")]
-    [InlineData("etcd/server.key", "key of etcd/peer", "does not match etcd/server.crt")]
-    [InlineData("etcd/server.key", "junk", "cannot be read as an unencrypted private key")]
-    public async Task A_single_fault_is_one_plain_finding(string name, string fault, string finding)
+    [InlineData("etcd/server.key", "absent")]
+    [InlineData("etcd/server.crt", "absent")]
+    [InlineData("etcd/server.key", "chmod 644")]
+    [InlineData("etcd/peer.crt", "chown 1000:1000")]
+    [InlineData("etcd/peer.crt", "empty")]
+    [InlineData("etcd/ca.key", "key of etcd/peer")]
+    [InlineData("etcd/server.key", "key of etcd/peer")]
+    [InlineData("etcd/server.key", "junk")]
+    public async Task A_single_fault_is_one_plain_finding(string name, string fault)
     {
         await using TestHost host = await TestHost.CreateAsync();
         await CopyAsync(host);
@@ -87,7 +87,7 @@ public sealed class MemberFilesTests
         EtcdFileCheck row = (await CheckAsync(host)).Single(r => r.Path == Pki + name);
 
         Assert.False(row.Passed);
-        Assert.Equal([finding], row.Findings);
+        Wording.Approve(row.Findings);
         Assert.Equal(fault == "absent", row.Mode is null);
     }
 
@@ -100,7 +100,7 @@ public sealed class MemberFilesTests
 
         EtcdFileCheck row = (await CheckAsync(host)).Single(r => r.Path == Pki + "etcd/server.key");
 
-        Assert.Equal(["not compared: etcd/server.crt is missing or is not a certificate"], row.Findings);
+        Wording.Approve(row.Findings);
     }
 
     [Fact]
@@ -112,12 +112,12 @@ public sealed class MemberFilesTests
 
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host);
 
-        Assert.Equal(["does not match etcd/server.crt"], rows.Single(r => r.Path == Pki + "etcd/server.key").Findings);
+        Wording.Approve(rows.Single(r => r.Path == Pki + "etcd/server.key").Findings);
         Assert.Empty(rows.Single(r => r.Path == Pki + "etcd/server.crt").Findings);
     }
 
     [Fact]
-    public async Task Certificates_of_another_CA_another_member_and_another_time_are_found()
+    public async Task Certificates_of_another_CA_or_member_and_expired_certificates_are_reported()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await CopyAsync(host);
@@ -127,10 +127,10 @@ public sealed class MemberFilesTests
 
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, now: Make.Now.AddDays(1));
 
-        Assert.Equal(["signed by another CA with the same name, 'CN=etcd-ca'"], Finding("etcd/peer.crt"));
+        Wording.Approve(Finding("etcd/peer.crt"));
         Assert.Contains("SAN missing: DNS infra0, IP 10.0.0.6", Finding("etcd/server.crt"));
         Assert.Contains("unexpected SAN: DNS infra1, IP 10.0.0.7", Finding("etcd/server.crt"));
-        Assert.StartsWith("expired on 2026-11-23 06:", Assert.Single(Finding("apiserver-etcd-client.crt")), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(Finding("apiserver-etcd-client.crt")), @"(?<=2026-11-23 06:)\d\d:\d\d");
 
         IReadOnlyList<string> Finding(string name) => rows.Single(r => r.Path == Pki + name).Findings;
     }
@@ -143,7 +143,7 @@ public sealed class MemberFilesTests
 
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, Expected() with { CaSha256 = new string('0', 64) });
 
-        Assert.Equal(["differs from the CA in the staging folder"], rows.Single(r => !r.Passed).Findings);
+        Wording.Approve(rows.Single(r => !r.Passed).Findings);
         Assert.EndsWith("etcd/ca.crt", rows.Single(r => !r.Passed).Path, StringComparison.Ordinal);
     }
 
@@ -157,7 +157,7 @@ public sealed class MemberFilesTests
         Assert.All(await CheckAsync(host, nothing), r => Assert.Empty(r.Findings));
 
         host.Write(Pki + "etcd/server.key", KeyText("etcd/peer.key"), "600");
-        Assert.Equal(["does not match etcd/server.crt"], (await CheckAsync(host, nothing)).Single(r => !r.Passed).Findings);
+        Wording.Approve((await CheckAsync(host, nothing)).Single(r => !r.Passed).Findings);
     }
 
     [Fact]
@@ -171,16 +171,14 @@ public sealed class MemberFilesTests
         IReadOnlyList<EtcdFileCheck> rows = await CheckAsync(host, Expected() with { Keys = new Dictionary<string, StagedKey>() });
 
         Assert.Equal(5, rows.Count(r => !r.Passed));
-        Assert.Equal(
-            ["not compared with etcd/server.crt: the host has no openssl, and this key is not in the staging folder"],
-            rows.Single(r => r.Path == Pki + "etcd/server.key").Findings);
+        Wording.Approve(rows.Single(r => r.Path == Pki + "etcd/server.key").Findings);
         Assert.All(await CheckAsync(host), r => Assert.Empty(r.Findings));
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_should_not_be_there_is_a_row_of_its_own_also_behind_a_link(bool isLink)
+    public async Task An_unexpected_file_has_its_own_row_even_behind_a_link(bool isLink)
     {
         await using TestHost host = await TestHost.CreateAsync();
         if (isLink)
@@ -197,13 +195,8 @@ public sealed class MemberFilesTests
         EtcdFileCheck[] rows = [.. (await CheckAsync(host, Expected() with { IncludesCaKey = false })).Where(r => !r.Passed)];
 
         Assert.All(rows, r => Assert.False(r.IsExpected));
-        Assert.Equal(
-            [
-                (Pki + "etcd/ca.key", "unexpected: the CA's key must not be on this host"),
-                (Pki + "etcd/server.crt.bak", "unexpected file"),
-                (Path.Combine(host.HomeOfUser, "pki/etcd/ca.key"), "unexpected: the CA's key must not be on this host"),
-            ],
-            rows.Select(r => (r.Path, Assert.Single(r.Findings))));
+        Assert.Equal([Pki + "etcd/ca.key", Pki + "etcd/server.crt.bak", Path.Combine(host.HomeOfUser, "pki/etcd/ca.key")], rows.Select(r => r.Path));
+        Wording.Approve(rows.Select(r => Assert.Single(r.Findings)));
     }
 
     [Fact]
@@ -229,7 +222,7 @@ public sealed class MemberFilesTests
 
         EtcdFileCheck[] rows = [.. (await CheckAsync(host)).Where(r => !r.Passed)];
 
-        Assert.Equal(["content differs from the staging folder's", "mode 0700, expected 0755"], rows.SelectMany(r => r.Findings));
+        Wording.Approve(rows.SelectMany(r => r.Findings));
     }
 
     [Fact]
@@ -251,14 +244,14 @@ public sealed class MemberFilesTests
     [Theory]
     [InlineData("path|file|root:root|600|1\nuser|u|g|/h")]
     [InlineData("crt|***")]
-    public void An_answer_of_another_form_is_told_with_what_came(string answer)
+    public void An_unparsable_response_is_included_in_the_error(string answer)
     {
         EtcdHostException error = Assert.Throws<EtcdHostException>(() => answer.StartsWith("crt", StringComparison.Ordinal)
             ? (object)MemberFilesInspection.Read(new("host", answer), ["etcd/ca.crt"])
             : StatScript.Read(new("host", answer), ["/x"], []));
 
         Assert.Equal("HostResponseInvalid", error.ErrorId);
-        Assert.Equal("host: the response from the host could not be parsed: " + answer.Replace("\n", "; ", StringComparison.Ordinal), error.Message);
+        Wording.Mentions(error.Message, "host: ", answer.Replace("\n", "; ", StringComparison.Ordinal));
     }
 
     private static void Break(TestHost host, string name, string fault)

@@ -44,17 +44,17 @@ public sealed class PlanDocumentTests
     }
 
     [Theory]
-    [InlineData("\"kind\": \"EtcdPlan\"", "\"kind\": \"EtcdTopology\"", "not 'etcdha/v1' and 'EtcdPlan'")]
+    [InlineData("\"kind\": \"EtcdPlan\"", "\"kind\": \"EtcdTopology\"", "'EtcdPlan'")]
     [InlineData("\"apiVersion\": \"etcdha/v1\"", "\"apiVersion\": \"etcdha/v2\"", "'etcdha/v2'")]
     [InlineData("\"keepsQuorum\": true,", "\"keepsQuorum\": true, \"more\": 1,", "more")]
     [InlineData("\"keepsQuorum\": true,", "", "keepsQuorum")]
     [InlineData("\"keepsQuorum\": true,", "\"keepsQuorum\": \"yes\",", "keepsQuorum")]
-    [InlineData("\"reason\": \"absent\"", "\"reason\": null", "a field is null")]
-    [InlineData("\"number\": 2", "\"number\": 3", "not numbered")]
-    [InlineData("\"member\": \"infra1\"", "\"member\": \"web\"", "no member 'web'")]
+    [InlineData("\"reason\": \"absent\"", "\"reason\": null", "null")]
+    [InlineData("\"number\": 2", "\"number\": 3", "plan.json")]
+    [InlineData("\"member\": \"infra1\"", "\"member\": \"web\"", "'web'")]
     [InlineData("\"change\": \"Updated\"", "\"change\": 2", "change")]
-    [InlineData("\"stagingPath\": \"/tmp/staging\"", "\"stagingPath\": \"staging\"", "not absolute")]
-    [InlineData("{\n  \"apiVersion\"", "[\n  \"apiVersion\"", "is not a valid plan file")]
+    [InlineData("\"stagingPath\": \"/tmp/staging\"", "\"stagingPath\": \"staging\"", "plan.json")]
+    [InlineData("{\n  \"apiVersion\"", "[\n  \"apiVersion\"", "plan.json")]
     public void A_document_that_is_not_a_plan_is_refused(string text, string other, string expected)
     {
         string json = PlanDocument.Write(Plan);
@@ -63,6 +63,9 @@ public sealed class PlanDocumentTests
         EtcdPlanException error = Assert.Throws<EtcdPlanException>(() => PlanDocument.Read(json.Replace(text, other, StringComparison.Ordinal), "plan.json"));
 
         Assert.Equal("PlanFileInvalid", error.ErrorId);
-        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, expected);
+
+        // The text of a JsonException belongs to .NET.
+        Wording.Approve(error.Message, "(?<=: )(The JSON |JSON |':').*");
     }
 }

@@ -73,7 +73,8 @@ public sealed class StaticPodInstallerTests
         await InstallAsync(host);
 
         string warning = Assert.Single(_warnings);
-        Assert.StartsWith($"{TestHost.HostName}: the kubelet runs every file in the manifest folder, including /etc/kubernetes/manifests/", warning, StringComparison.Ordinal);
+        Wording.Mentions(warning, $"{TestHost.HostName}: ", " /etc/kubernetes/manifests/");
+        Wording.Approve(warning, @"(?<=/etc/kubernetes/manifests/)[\w.-]*\w");
         Assert.Contains("/etc/kubernetes/manifests/etcd.yaml.bak", warning, StringComparison.Ordinal);
         Assert.Contains("/etc/kubernetes/manifests/link", warning, StringComparison.Ordinal);
         Assert.DoesNotContain("folder/", warning, StringComparison.Ordinal);
@@ -97,7 +98,7 @@ public sealed class StaticPodInstallerTests
 
         await InstallAsync(host);
 
-        Assert.Equal([$"{TestHost.HostName}: the kubelet is not running, so etcd cannot start yet. Run Install-EtcdKubeletService."], _warnings);
+        Wording.Approve(_warnings);
     }
 
     [Fact]
@@ -109,7 +110,7 @@ public sealed class StaticPodInstallerTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, expected));
 
         Assert.Equal("MemberFilesInvalid", error.ErrorId);
-        Assert.Contains($"files are missing or invalid: missing: {host.HomeOfUser}/kubeadmcfg.yaml, /etc/kubernetes/pki, ", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message.Replace(host.HomeOfUser, "<home>", StringComparison.Ordinal));
         Assert.False(Directory.Exists(host["/etc/kubernetes"]));
     }
 
@@ -134,10 +135,10 @@ public sealed class StaticPodInstallerTests
     }
 
     [Theory]
-    [InlineData(null, true, "KubeadmNotFound", "kubeadm was not found.")]
-    [InlineData("exit 0", false, "KubeadmConfigMissing", "~/kubeadmcfg.yaml does not exist.")]
-    [InlineData("[ $1 = version ] && { echo v1.28.1; exit; }; echo W: old >&2; echo 'no kind \"ClusterConfiguration\" is registered' >&2; exit 3", true, "KubeadmFailed", "kubeadm v1.28.1 could not generate the manifest for Kubernetes v1.36.3: W: old; no kind \"ClusterConfiguration\" is registered")]
-    public async Task What_keeps_kubeadm_from_it_is_told_with_its_own_last_lines(string? kubeadm, bool hasConfig, string errorId, string message)
+    [InlineData(null, true, "KubeadmNotFound")]
+    [InlineData("exit 0", false, "KubeadmConfigMissing")]
+    [InlineData("[ $1 = version ] && { echo v1.28.1; exit; }; echo W: old >&2; echo 'no kind \"ClusterConfiguration\" is registered' >&2; exit 3", true, "KubeadmFailed")]
+    public async Task A_kubeadm_failure_is_reported_with_its_last_output_lines(string? kubeadm, bool hasConfig, string errorId)
     {
         await using TestHost host = await TestHost.CreateAsync();
         Assert.SkipWhen(File.Exists("/usr/bin/kubeadm"), "this machine has a kubeadm");
@@ -153,7 +154,8 @@ public sealed class StaticPodInstallerTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, generator: EtcdManifestGenerator.Kubeadm));
 
-        Assert.Equal((errorId, $"{TestHost.HostName}: {message}"), (error.ErrorId, error.Message));
+        Assert.Equal(errorId, error.ErrorId);
+        Wording.Approve(error.Message);
     }
 
     private Task<EtcdStaticPod> InstallAsync(TestHost host, ExpectedFiles? expected = null, EtcdManifestGenerator generator = EtcdManifestGenerator.Native)

@@ -76,7 +76,7 @@ public sealed class EtcdMaintenanceTests
             }
 
             Assert.Equal("DatabaseQuotaExceeded", still.ErrorId);
-            Assert.Matches(@"most keys: /registry/events \([0-9]{2}\), /registry/pods \(1\)", still.Message);
+            Assert.Matches(@": /registry/events \([0-9]{2}\), /registry/pods \(1\)", still.Message);
             Assert.NotEmpty(await ListAsync(health, quorumGuard));
         });
     }

@@ -44,11 +44,11 @@ public sealed class ClockTests
     public void Fault08_One_host_ten_minutes_ahead_fails_alone()
     {
         IReadOnlyList<IReadOnlyList<CheckResult>> results = ClockCheck.Evaluate([At(0.1), At(600), At(-0.1)]);
-        Assert.Equal(["Passed: 0.00 s ahead of the median of 3 hosts, accurate to 0.05 s"], Lines(results[0]));
-        Assert.Equal("Error: 599.90 s ahead of the median of 3 hosts, accurate to 0.05 s", Line(results[1][0]));
+        ApproveFindings(Lines(results[0]), EtcdCheckSeverity.Passed);
+        ApproveFinding(EtcdCheckSeverity.Error, Line(results[1][0]));
         Assert.Equal(TimeSpan.FromSeconds(599.9), results[1][0].Value);
-        Assert.Equal("Warning: 600.00 s ahead of the workstation's clock, which sets the validity period of new certificates", Line(results[1][1]));
-        Assert.Equal(["Passed: 0.20 s behind the median of 3 hosts, accurate to 0.05 s"], Lines(results[2]));
+        ApproveFinding(EtcdCheckSeverity.Warning, Line(results[1][1]));
+        ApproveFindings(Lines(results[2]), EtcdCheckSeverity.Passed);
     }
 
     [Theory]
@@ -66,13 +66,13 @@ public sealed class ClockTests
     {
         IReadOnlyList<IReadOnlyList<CheckResult>> results = ClockCheck.Evaluate([At(-300), At(-300.2), null]);
         Assert.All(results.Take(2), r => Assert.Equal(("workstation", EtcdCheckSeverity.Warning), (r[1].Target, r[1].Severity)));
-        Assert.Equal(["Warning: the host did not report its time"], Lines(results[2]));
+        ApproveFindings(Lines(results[2]), EtcdCheckSeverity.Warning);
     }
 
     [Fact]
-    public void One_host_has_nobody_to_be_compared_with_and_of_two_one_differs()
+    public void A_single_host_is_not_compared_and_of_two_hosts_one_differs()
     {
-        Assert.Equal(["Passed: not compared, because only one host was inspected"], Lines(ClockCheck.Evaluate([At(3)])[0]));
+        ApproveFindings(Lines(ClockCheck.Evaluate([At(3)])[0]), EtcdCheckSeverity.Passed);
         Assert.Equal([EtcdCheckSeverity.Passed, EtcdCheckSeverity.Warning], ClockCheck.Evaluate([At(0), At(3)]).Select(r => r[0].Severity));
     }
 

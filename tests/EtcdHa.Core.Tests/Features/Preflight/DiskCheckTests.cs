@@ -9,14 +9,14 @@ public sealed class DiskCheckTests
     private const string Plenty = "10000000|4096|500000|600000";
 
     [Theory]
-    [InlineData(Plenty, "Passed: /var/lib/etcd has 38.1 GiB and 500000 inodes free")]
-    [InlineData("1500000|4096|500000|600000", "Warning: /var/lib/etcd has 5.7 GiB and 500000 inodes free; 6 GiB is recommended (three times etcd's quota, for the database, snapshots and defragmentation)")]
-    [InlineData("2048|4096|500000|600000", "Error: /var/lib/etcd has 8 MiB and 500000 inodes free; at least 128 MiB and 50 inodes are required")]
-    [InlineData("10000000|4096|7|600000", "Error: /var/lib/etcd has 38.1 GiB and 7 inodes free; at least 128 MiB and 50 inodes are required")]
-    [InlineData("10000000|4096|999|600000", "Warning: /var/lib/etcd has 38.1 GiB and 999 inodes free: low on inodes")]
-    [InlineData("10000000|4096|0|0", "Passed: /var/lib/etcd has 38.1 GiB free")] // btrfs counts none
-    [InlineData("?|?|?|?", "Warning: the host did not report the free space for /var/lib/etcd")]
-    public void Fault04_Disk_space_of_the_data_directory(string stat, string expected) => Assert.Equal(expected, Line(Space($"space|{stat}|/var/lib/etcd")));
+    [InlineData(Plenty, EtcdCheckSeverity.Passed)]
+    [InlineData("1500000|4096|500000|600000", EtcdCheckSeverity.Warning)]
+    [InlineData("2048|4096|500000|600000", EtcdCheckSeverity.Error)]
+    [InlineData("10000000|4096|7|600000", EtcdCheckSeverity.Error)]
+    [InlineData("10000000|4096|999|600000", EtcdCheckSeverity.Warning)]
+    [InlineData("10000000|4096|0|0", EtcdCheckSeverity.Passed)] // btrfs counts none
+    [InlineData("?|?|?|?", EtcdCheckSeverity.Warning)]
+    public void Fault04_Disk_space_of_the_data_directory(string stat, EtcdCheckSeverity severity) => ApproveFinding(severity, Line(Space($"space|{stat}|/var/lib/etcd")));
 
     [Fact]
     public void Fault04_The_quota_decides_and_what_the_member_holds_already_is_not_missing()
@@ -24,7 +24,7 @@ public sealed class DiskCheckTests
         string reported = "space|2000000|4096|500000|600000|/var/lib/etcd"; // 7.6 GiB
         Assert.StartsWith("Passed", Line(Space(reported)), StringComparison.Ordinal);
         EtcdNameValue[] quota = [new("quota-backend-bytes", "8589934592")];
-        Assert.Contains("24 GiB is recommended", Line(Space(reported, t => t with { ExtraArgs = quota })), StringComparison.Ordinal);
+        Wording.Approve(Line(Space(reported, t => t with { ExtraArgs = quota })));
         Assert.StartsWith("Passed", Line(Space($"{reported}\nmember-kib|{20L * 1024 * 1024}", t => t with { ExtraArgs = quota })), StringComparison.Ordinal);
         Assert.StartsWith("Passed", Line(Space(reported, t => t with { ExtraArgs = [new("quota-backend-bytes", "0")] })), StringComparison.Ordinal);
     }
@@ -40,33 +40,33 @@ public sealed class DiskCheckTests
     }
 
     [Theory]
-    [InlineData("", "Passed: /etc/kubernetes is writable", "")]
-    [InlineData("mkdir: cannot create directory '/etc/kubernetes/.etcdha.1': Read-only file system", "Error: root cannot write to /etc/kubernetes: Read-only file system", "Remount")]
-    [InlineData("mkdir: cannot create directory '/etc/kubernetes/.etcdha.1': Permission denied", "Error: root cannot write to /etc/kubernetes: Permission denied", "SELinux, AppArmor or an immutable attribute")]
-    [InlineData("mkdir: cannot create directory '/etc/kubernetes/.etcdha.1': Operation not permitted", "Error: root cannot write to /etc/kubernetes: Operation not permitted", "SELinux, AppArmor or an immutable attribute")]
-    [InlineData("sh: 1: printf: I/O error", "Error: root cannot write to /etc/kubernetes: I/O error", "Remount")]
-    [InlineData("failed", "Error: root cannot write to /etc/kubernetes: failed", "Remount")]
-    public void Fault05_Writable_path(string said, string expected, string remedy)
+    [InlineData("", EtcdCheckSeverity.Passed)]
+    [InlineData("mkdir: cannot create directory '/etc/kubernetes/.etcdha.1': Read-only file system", EtcdCheckSeverity.Error)]
+    [InlineData("mkdir: cannot create directory '/etc/kubernetes/.etcdha.1': Permission denied", EtcdCheckSeverity.Error)]
+    [InlineData("mkdir: cannot create directory '/etc/kubernetes/.etcdha.1': Operation not permitted", EtcdCheckSeverity.Error)]
+    [InlineData("sh: 1: printf: I/O error", EtcdCheckSeverity.Error)]
+    [InlineData("failed", EtcdCheckSeverity.Error)]
+    public void Fault05_Writable_path(string said, EtcdCheckSeverity severity)
     {
         CheckResult result = new WritablePathCheck().Evaluate(Subject(), Facts($"writable|{said}|/etc/kubernetes")).Single(r => r.Target == "/etc/kubernetes");
-        Assert.Equal(expected, Line(result));
-        Assert.StartsWith(remedy, result.Remedy, StringComparison.Ordinal);
+        ApproveFinding(severity, Line(result));
+        Wording.Approve(result.Remedy);
     }
 
     [Fact]
-    public void Paths_the_host_says_nothing_of_are_named_and_the_home_directory_is_resolved()
+    public void Unreported_paths_are_named_and_the_home_directory_is_resolved()
     {
         CheckResult[] results = [.. new WritablePathCheck().Evaluate(Subject(), Facts("writable||~\nwritable|Read-only file system|/etc/kubernetes/manifests"))];
-        Assert.Equal("Passed: /home/ubuntu is writable", Line(results[0]));
-        Assert.Equal("Warning: the host did not report whether /etc/kubernetes is writable", Line(results[1]));
-        Assert.Equal("Error: root cannot write to /etc/kubernetes/manifests: Read-only file system", Line(results[^1]));
+        ApproveFinding(EtcdCheckSeverity.Passed, Line(results[0]));
+        ApproveFinding(EtcdCheckSeverity.Warning, Line(results[1]));
+        ApproveFinding(EtcdCheckSeverity.Error, Line(results[^1]));
     }
 
     [Fact]
     public void Fault21_Slow_disk_warns_and_fails_where_one_write_in_ten_outlasts_a_heartbeat()
     {
-        Assert.Equal("Passed: 99 % of 100 small writes were synced to disk within 10.0 ms, 90 % within 1.0 ms", Line(Latency(98, 0.001, 0.010, 0.9)));
-        Assert.Equal("Warning: 99 % of 100 small writes were synced to disk within 10.1 ms, 90 % within 1.0 ms", Line(Latency(98, 0.001, 0.0101, 0.9)));
+        ApproveFinding(EtcdCheckSeverity.Passed, Line(Latency(98, 0.001, 0.010, 0.9)));
+        ApproveFinding(EtcdCheckSeverity.Warning, Line(Latency(98, 0.001, 0.0101, 0.9)));
         Assert.Equal(EtcdCheckSeverity.Warning, Latency(58, 0.001, 0.9).Severity);
         Assert.Equal(EtcdCheckSeverity.Warning, Latency(8, 0.1, 0.1, 0.9).Severity);
         Assert.Equal(EtcdCheckSeverity.Error, Latency(8, 0.1, 0.1001, 0.9).Severity);
@@ -76,10 +76,10 @@ public sealed class DiskCheckTests
     }
 
     [Fact]
-    public void Times_come_in_the_forms_of_dd_and_no_time_is_said_to_be_none()
+    public void Latencies_are_parsed_from_dd_output_and_missing_latencies_are_reported()
     {
         Assert.Equal(TimeSpan.FromMicroseconds(82), DiskLatencyCheck.Evaluate(Answer("latency|8.2e-05\n")).Value);
-        Assert.Equal("Warning: the host did not report its disk sync latency", Line(DiskLatencyCheck.Evaluate(Answer("latency|\nlatency|fast\nlatency|-1\n"))));
+        ApproveFinding(EtcdCheckSeverity.Warning, Line(DiskLatencyCheck.Evaluate(Answer("latency|\nlatency|fast\nlatency|-1\n"))));
     }
 
     private static CheckResult Latency(int count, double common, params double[] others)

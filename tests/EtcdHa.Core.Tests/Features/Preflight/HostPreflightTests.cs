@@ -48,20 +48,15 @@ public sealed class HostPreflightTests : PreflightTest
 
         EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, host)), EtcdHostCheckKind.WritablePath);
 
-        Assert.Equal(
-            [
-                "root cannot write to /etc/kubernetes: Read-only file system", "root cannot write to /etc/kubernetes/pki: Read-only file system",
-                "root cannot write to /etc/systemd/system/kubelet.service.d: Read-only file system", "root cannot write to /etc/kubernetes/manifests: Read-only file system",
-            ],
-            rows.Where(r => r.Severity == EtcdCheckSeverity.Error).Select(r => r.Finding));
+        Wording.Approve(rows.Where(r => r.Severity == EtcdCheckSeverity.Error).Select(r => r.Finding));
         Assert.Equal(
             [host.HomeOfUser, "/var/lib/etcd", "/var/lib/kubelet"], rows.Where(r => r.Severity == EtcdCheckSeverity.Passed).Select(r => r.Target));
     }
 
     [Theory]
-    [InlineData("size=2m", "/var/lib/etcd has 2 MiB")]
-    [InlineData("size=8g,nr_inodes=20", "/var/lib/etcd has 8 GiB and 19 inodes free; at least 128 MiB and 50 inodes are required")]
-    public async Task Fault04_A_full_disk_is_found_by_bytes_and_by_inodes(string options, string finding)
+    [InlineData("size=2m", " 2 MiB")]
+    [InlineData("size=8g,nr_inodes=20", " 8 GiB| 19 ")]
+    public async Task Fault04_A_full_disk_is_found_by_bytes_and_by_inodes(string options, string free)
     {
         await using TestHost host = await TestHost.CreateAsync();
         Directory.CreateDirectory(host["/var/lib/etcd"]);
@@ -70,7 +65,7 @@ public sealed class HostPreflightTests : PreflightTest
 
         EtcdHostCheck row = Of(await RunAsync(cluster, null, null, Host(cluster, 0, host)), EtcdHostCheckKind.DiskSpace).Single(r => r.Severity == EtcdCheckSeverity.Error);
 
-        Assert.StartsWith(finding, row.Finding, StringComparison.Ordinal);
+        Wording.Mentions(row.Finding, ["/var/lib/etcd", "128 MiB", " 50 ", .. free.Split('|')]);
         Assert.Equal("/var/lib/etcd", row.Target);
     }
 
@@ -89,7 +84,7 @@ public sealed class HostPreflightTests : PreflightTest
         EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, host)), EtcdHostCheckKind.Port);
 
         EtcdHostCheck held = Assert.Single(rows, r => r.Severity == EtcdCheckSeverity.Error);
-        Assert.Contains($"the peer port {cluster.PeerPort} is in use by ", held.Finding, StringComparison.Ordinal);
+        Wording.Mentions(held.Finding, $" {cluster.PeerPort} ");
         Assert.Contains($"(process {listener.Id}", held.Finding, StringComparison.Ordinal);
         Assert.Equal(listener.Id, held.Value);
         Assert.False(listener.HasExited);
@@ -120,7 +115,7 @@ public sealed class HostPreflightTests : PreflightTest
         EtcdHostCheck row = Of(await RunAsync(cluster, null, null, Host(cluster, 0, host)), EtcdHostCheckKind.DataDirectory).Single();
 
         Assert.Equal((EtcdCheckSeverity.Error, (object?)EtcdDataOwner.AnotherCluster), (row.Severity, row.Value));
-        Assert.Contains("member a19ddf3ef9f38b65 of cluster 8d971f096edb4c69", row.Finding, StringComparison.Ordinal);
+        Wording.Mentions(row.Finding, "a19ddf3ef9f38b65", "8d971f096edb4c69");
     }
 
     [Fact]
@@ -133,7 +128,7 @@ public sealed class HostPreflightTests : PreflightTest
         EtcdHostCheck[] rows = Of(
             await RunAsync(cluster, null, null, Host(cluster, 0, host, NoStaging with { CaSha256 = "ab" })), EtcdHostCheckKind.Certificates);
 
-        Assert.Contains(rows, r => (r.Severity, r.Finding) == (EtcdCheckSeverity.Error, "differs from the CA in the staging folder: etcd/ca.crt"));
+        Wording.Approve(rows.Where(r => r.Severity == EtcdCheckSeverity.Error && r.Finding.Contains("etcd/ca.crt", StringComparison.Ordinal)).Select(r => r.Finding));
         Assert.Contains(rows, r => r.Severity == EtcdCheckSeverity.Warning && r.Finding.StartsWith("missing: ", StringComparison.Ordinal) && r.Finding.Contains("etcd/server.key", StringComparison.Ordinal));
     }
 
@@ -151,7 +146,9 @@ public sealed class HostPreflightTests : PreflightTest
 
         IReadOnlyList<EtcdHostCheck> rows = await RunAsync(cluster, null, null, Host(cluster, 0, host));
 
-        Assert.Equal((EtcdCheckSeverity.Warning, "exists but does not match the topology"), Of(rows, EtcdHostCheckKind.Manifest).Select(r => (r.Severity, r.Finding)).Single());
+        EtcdHostCheck manifestRow = Assert.Single(Of(rows, EtcdHostCheckKind.Manifest));
+        Assert.Equal(EtcdCheckSeverity.Warning, manifestRow.Severity);
+        Wording.Approve(manifestRow.Finding);
         Assert.Equal(
             [(EtcdCheckSeverity.Error, "/etc/kubernetes/manifests/etcd.yaml.bak"), (EtcdCheckSeverity.Warning, "/etc/kubernetes/manifests/other.yaml")],
             Of(rows, EtcdHostCheckKind.ManifestFolder).Select(r => (r.Severity, r.Target)));

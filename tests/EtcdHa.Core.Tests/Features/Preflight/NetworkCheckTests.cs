@@ -12,37 +12,34 @@ public sealed class NetworkCheckTests
     private const string Etcd = "sockets|\nss|LISTEN 0 4096 10.0.0.6:2379 0.0.0.0:* users:((\"etcd\",pid=101,fd=9))\nprocess|101|cri-containerd-ab.scope|etcd\netcd|101|name|infra0\netcd|101|data-dir|/var/lib/etcd";
 
     [Theory]
-    [InlineData("sockets|", "Passed: the client port 2379 is free")]
-    [InlineData(Etcd, "Passed: the client port 2379 is in use by infra0's own etcd, process 101")]
-    [InlineData("sockets|\nss|LISTEN 0 1 *:2379 *:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711|session-3.scope|nc", "Error: the client port 2379 is in use by nc (process 4711, session-3.scope)")]
-    [InlineData("sockets|\nss|LISTEN 0 1 [::]:2379 [::]:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", "Error: the client port 2379 is in use by nc (process 4711)")]
-    [InlineData("sockets|\nss|LISTEN 0 1 10.0.0.6:2379 0.0.0.0:*", "Error: the client port 2379 is in use by an unknown process")]
-    [InlineData("sockets|\nss|LISTEN 0 1 10.0.0.6:2379 0.0.0.0:* users:((\"etcd\",pid=101,fd=9))", "Passed: the client port 2379 is free")]
-    [InlineData("sockets|\ntcp|   3: 0600000A:094B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1", "Error: the client port 2379 is in use by an unknown process")]
-    [InlineData("sockets|\ntcp|   3: 0600000A:094B 0700000A:C000 01 00000000:00000000 00:00000000 00000000     0        0 4242 1", "Passed: the client port 2379 is free")]
-    [InlineData("sockets|\nss|LISTEN 0 1 127.0.0.1:2379 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", "Passed: the client port 2379 is free")]
-    public void Fault17_Port(string lines, string expected) => Assert.Equal(expected, Line(Ports(lines).First()));
+    [InlineData("sockets|", EtcdCheckSeverity.Passed)]
+    [InlineData(Etcd, EtcdCheckSeverity.Passed)]
+    [InlineData("sockets|\nss|LISTEN 0 1 *:2379 *:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711|session-3.scope|nc", EtcdCheckSeverity.Error)]
+    [InlineData("sockets|\nss|LISTEN 0 1 [::]:2379 [::]:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", EtcdCheckSeverity.Error)]
+    [InlineData("sockets|\nss|LISTEN 0 1 10.0.0.6:2379 0.0.0.0:*", EtcdCheckSeverity.Error)]
+    [InlineData("sockets|\nss|LISTEN 0 1 10.0.0.6:2379 0.0.0.0:* users:((\"etcd\",pid=101,fd=9))", EtcdCheckSeverity.Passed)]
+    [InlineData("sockets|\ntcp|   3: 0600000A:094B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1", EtcdCheckSeverity.Error)]
+    [InlineData("sockets|\ntcp|   3: 0600000A:094B 0700000A:C000 01 00000000:00000000 00:00000000 00000000     0        0 4242 1", EtcdCheckSeverity.Passed)]
+    [InlineData("sockets|\nss|LISTEN 0 1 127.0.0.1:2379 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc", EtcdCheckSeverity.Passed)]
+    public void Fault17_Port(string lines, EtcdCheckSeverity severity) => ApproveFinding(severity, Line(Ports(lines).First()));
 
     [Fact]
     public void Fault17_A_second_etcd_is_named_with_its_data()
     {
         CheckResult[] results = [.. Ports("sockets|\nss|LISTEN 0 4096 127.0.0.1:2381 0.0.0.0:* users:((\"etcd\",pid=7,fd=9))\nprocess|7|etcd.service|etcd\netcd|7|data-dir|/var/lib/etcd/default")];
-        const string Process = "etcd (process 7, etcd.service, name default, data in /var/lib/etcd/default)";
-        Assert.Equal(
-            ["Passed: the client port 2379 is free", "Passed: the peer port 2380 is free", $"Error: the metrics port 2381 is in use by another etcd: {Process}", $"Warning: another etcd listens on the host: {Process}"],
-            Lines(results));
+        ApproveFindings(Lines(results), EtcdCheckSeverity.Passed, EtcdCheckSeverity.Passed, EtcdCheckSeverity.Error, EtcdCheckSeverity.Warning);
         Assert.Equal(("2381", (object?)7), (results[2].Target, results[2].Value));
     }
 
     [Fact]
-    public void B12_The_metrics_port_must_be_free_on_each_address_it_is_wanted_at()
+    public void B12_The_metrics_port_must_be_free_on_each_configured_address()
     {
         EtcdMember member = new("infra0", "10.0.0.6") { ExtraArgs = [new("listen-metrics-urls", "http://127.0.0.1:2381,http://10.0.0.6:2381")] };
         HostAnswer answer = Facts("sockets|\nss|LISTEN 0 1 10.0.0.6:2381 0.0.0.0:* users:((\"nc\",pid=4711,fd=3))\nprocess|4711||nc");
 
         string[] lines = Lines(new PortCheck().Evaluate(Subject(change: t => t with { Members = [member] }), answer));
 
-        Assert.Equal("Error: the metrics port 2381 is in use by nc (process 4711)", lines[2]);
+        ApproveFinding(EtcdCheckSeverity.Error, lines[2]);
         Assert.Equal(4, lines.Length);
     }
 
@@ -51,13 +48,11 @@ public sealed class NetworkCheckTests
         => Assert.StartsWith("Error", Line(Ports(Etcd.Replace("infra0", "infra1", StringComparison.Ordinal)).First()), StringComparison.Ordinal);
 
     [Fact]
-    public void What_another_user_calls_the_members_etcd_is_not_the_members() => Assert.Equal(
-        "Error: the client port 2379 is in use by another etcd: etcd (process 101, user 1001, cri-containerd-ab.scope, name infra0, data in /var/lib/etcd)",
-        Line(Ports(Etcd + "\netcd|101|user|1001").First()));
+    public void An_etcd_process_of_another_user_is_not_accepted_as_the_member() => ApproveFinding(EtcdCheckSeverity.Error, Line(Ports(Etcd + "\netcd|101|user|1001").First()));
 
     [Fact]
-    public void No_answer_is_not_taken_for_free_ports()
-        => Assert.Equal(["Warning: the host did not report its listening ports"], Lines(Ports("")));
+    public void A_missing_response_does_not_count_as_free_ports()
+        => ApproveFindings(Lines(Ports("")), EtcdCheckSeverity.Warning);
 
     [Theory]
     [InlineData("LISTEN 0      4096   127.0.0.53%lo:53   0.0.0.0:*    users:((\"systemd-resolve\",pid=5,fd=14))", "127.0.0.53", 53, 5)]
@@ -77,23 +72,24 @@ public sealed class NetworkCheckTests
         => Assert.Equal(new(IPAddress.Parse("fd00:10::6"), 2380, null), ListeningSocket.ReadProc("   0: 100000FD000000000000000006000000:094C 00000000000000000000000000000000:0000 0A 0"));
 
     [Theory]
-    [InlineData("0|", true, "Passed: infra1:2380 accepts connections")]
-    [InlineData("124|", true, "Error: infra1:2380 did not respond within 3 s: packets are being dropped")]
-    [InlineData("143|", false, "Error: infra1:2380 did not respond within 3 s: packets are being dropped")]
-    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: Connection timed out", true, "Error: infra1:2380 did not respond within 3 s: packets are being dropped")]
-    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: Connection refused", true, "Error: infra1:2380 refused the connection although a process is listening: a firewall rejects it")]
-    [InlineData("1|ConnectionRefusedError: [Errno 111] Connection refused", false, "Information: not tested: nothing listens on infra1:2380, and no temporary listener was started")]
-    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: No route to host", true, "Error: infra1:2380 cannot be reached: No route to host")]
-    [InlineData("1|bash: line 1: infra1.example.com: Name or service not known", true, "Error: infra1:2380 cannot be reached: Name or service not known")]
-    [InlineData("124|", null, "Information: infra1:2380 did not respond, and its host could not be inspected")]
-    [InlineData("0|", null, "Passed: infra1:2380 accepts connections")]
-    [InlineData("no-tool|", true, "Information: not tested: the host has no bash, python3 or nc")]
-    public void Fault16_Reachability(string answer, bool? isListening, string expected)
+    [InlineData("0|", true, EtcdCheckSeverity.Passed)]
+    [InlineData("124|", true, EtcdCheckSeverity.Error)]
+    [InlineData("143|", false, EtcdCheckSeverity.Error)]
+    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: Connection timed out", true, EtcdCheckSeverity.Error)]
+    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: Connection refused", true, EtcdCheckSeverity.Error)]
+    [InlineData("1|ConnectionRefusedError: [Errno 111] Connection refused", false, EtcdCheckSeverity.Information)]
+    [InlineData("1|bash: line 1: /dev/tcp/10.0.0.7/2380: No route to host", true, EtcdCheckSeverity.Error)]
+    [InlineData("1|bash: line 1: infra1.example.com: Name or service not known", true, EtcdCheckSeverity.Error)]
+    [InlineData("124|", null, EtcdCheckSeverity.Information)]
+    [InlineData("0|", null, EtcdCheckSeverity.Passed)]
+    [InlineData("no-tool|", true, EtcdCheckSeverity.Information)]
+    public void Fault16_Reachability(string answer, bool? isListening, EtcdCheckSeverity severity)
     {
         EtcdTopology topology = Samples.Page();
         CheckResult result = Assert.Single(ReachabilityCheck.Evaluate(
             Answer($"reach|infra1:2379|0|\nreach|infra1:2380|{answer}"), topology.Members[0], [new(topology.Members[1], 2380, isListening)]));
-        Assert.Equal(("infra1:2380", expected), (result.Target, Line(result)));
+        Assert.Equal("infra1:2380", result.Target);
+        ApproveFinding(severity, Line(result));
     }
 
     [Fact]
@@ -101,52 +97,51 @@ public sealed class NetworkCheckTests
     {
         EtcdMember[] members = [.. Samples.Page().Members];
         CheckResult[] results = [.. ReachabilityCheck.Evaluate(Answer("reach|infra1:2380|124|"), members[0], [new(members[1], 2380, true), new(members[2], 2380, true)])];
-        Assert.Equal("Open TCP port 2380 on infra1 (10.0.0.7) for infra0 (10.0.0.6), in the firewalls of both hosts and between them.", results[0].Remedy);
-        Assert.Equal("Warning: the host did not report whether it can reach infra2:2380", Line(results[1]));
+        Wording.Approve(results[0].Remedy);
+        ApproveFinding(EtcdCheckSeverity.Warning, Line(results[1]));
     }
 
     [Fact]
-    public void Images_that_differ_between_hosts_are_told_and_those_that_are_missing_count_for_nothing()
+    public void Images_that_differ_between_hosts_are_reported_and_missing_images_are_ignored()
     {
         CheckResult?[] results = [Image("a"), Image("b"), null, Image(null), Image("a")];
-        Assert.Equal(
-            ["Passed: x", "Warning: x, but its digest is b; other hosts have a", null, "Passed: x", "Passed: x"],
-            ImageCheck.WarnOnDigestMismatch(results).Select(r => r is null ? null : Line(r)));
+        Wording.Approve(ImageCheck.WarnOnDigestMismatch(results).Select(r => r is null ? null : Line(r)));
 
         static CheckResult Image(string? id) => CheckResult.Pass(EtcdHostCheckKind.Image, "x", id);
     }
 
     [Theory]
-    [InlineData("image|sha256:0123456789012345678901234567890123456789012345678901234567890123 ", "Passed: registry.k8s.io/etcd:3.5.24-0 is present")]
-    [InlineData("image|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet has to pull it before etcd starts")]
-    [InlineData("image|\nregistry|0|", "Information: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet will pull it before etcd starts; registry.k8s.io:443 is reachable")]
-    [InlineData("image|\nregistry|124|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet, and the host cannot connect directly to registry.k8s.io:443 (no response within 3 s)")]
+    [InlineData("image|sha256:0123456789012345678901234567890123456789012345678901234567890123 ", EtcdCheckSeverity.Passed)]
+    [InlineData("image|", EtcdCheckSeverity.Warning)]
+    [InlineData("image|\nregistry|0|", EtcdCheckSeverity.Information)]
+    [InlineData("image|\nregistry|124|", EtcdCheckSeverity.Warning)]
     [InlineData(
         "image|\nregistry|1|bash: line 1: registry.k8s.io: Name or service not known",
-        "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet, and the host cannot connect directly to registry.k8s.io:443 (Name or service not known)")]
-    [InlineData("image|\nregistry|no-tool|", "Warning: registry.k8s.io/etcd:3.5.24-0 has not been pulled yet: the kubelet has to pull it before etcd starts")]
-    [InlineData("", "Warning: the host did not report whether it has the image")]
-    public void Fault25_Image(string answer, string expected)
+        EtcdCheckSeverity.Warning)]
+    [InlineData("image|\nregistry|no-tool|", EtcdCheckSeverity.Warning)]
+    [InlineData("", EtcdCheckSeverity.Warning)]
+    public void Fault25_Image(string answer, EtcdCheckSeverity severity)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock");
         PreflightSubject subject = Subject(change: t => t with { ImageTag = "3.5.24-0" });
         Assert.Contains("crictl --runtime-endpoint unix:///run/containerd/containerd.sock", ImageCheck.Script(subject, facts), StringComparison.Ordinal);
-        Assert.Equal(expected, Line(ImageCheck.Evaluate(subject, facts, Answer(answer))));
+        ApproveFinding(severity, Line(ImageCheck.Evaluate(subject, facts, Answer(answer))));
     }
 
     [Theory]
-    [InlineData("sandbox-image|sha256:01 ", "Passed: r.invalid:5000/pause:3.9 is present", "")]
-    [InlineData("sandbox-image|\nsandbox-registry|0|", "Information: r.invalid:5000/pause:3.9 has not been pulled yet: the kubelet will pull it before etcd starts; r.invalid:5000 is reachable", "")]
+    [InlineData("sandbox-image|sha256:01 ", EtcdCheckSeverity.Passed, "")]
+    [InlineData("sandbox-image|\nsandbox-registry|0|", EtcdCheckSeverity.Information, "")]
     [InlineData(
         "sandbox-image|\nsandbox-registry|124|",
-        "Warning: r.invalid:5000/pause:3.9 has not been pulled yet, and the host cannot connect directly to r.invalid:5000 (no response within 3 s)",
+        EtcdCheckSeverity.Warning,
         "sandbox_image in /etc/containerd/config.toml")]
-    public void B34_Sandbox_image(string answer, string expected, string remedy)
+    public void B34_Sandbox_image(string answer, EtcdCheckSeverity severity, string remedy)
     {
         HostAnswer facts = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock\ncontainerd-config|plugins.cri.sandbox_image = 'r.invalid:5000/pause:3.9'");
         Assert.Contains("connect r.invalid 5000)", ImageCheck.Script(Subject(), facts), StringComparison.Ordinal);
         CheckResult result = Assert.Single(ImageCheck.EvaluateSandbox(Subject(), facts, Answer(answer)));
-        Assert.Equal((expected, EtcdHostCheckKind.SandboxImage), (Line(result), result.Check));
+        Assert.Equal(EtcdHostCheckKind.SandboxImage, result.Check);
+        ApproveFinding(severity, Line(result));
         Assert.Contains(remedy, result.Remedy, StringComparison.Ordinal);
     }
 
@@ -167,7 +162,7 @@ public sealed class NetworkCheckTests
         HostAnswer noTool = Facts("kubelet|v1.33.13\nsocket|containerd|/run/containerd/containerd.sock");
         Assert.Equal(("", "ImageToolNotFound"), (ImageCheck.Script(Subject(), noTool), ImageCheck.Evaluate(Subject(), noTool, Answer("")).ErrorId));
         HostAnswer ambiguous = Facts("kubelet|v1.33.13\ntool|crictl\nsocket|containerd|/run/containerd/containerd.sock\nsocket|crio|/run/crio/crio.sock");
-        Assert.Equal("Information: not checked, because the container runtime could not be determined", Line(ImageCheck.Evaluate(Subject(), ambiguous, Answer(""))));
+        ApproveFinding(EtcdCheckSeverity.Information, Line(ImageCheck.Evaluate(Subject(), ambiguous, Answer(""))));
     }
 
     private static IEnumerable<CheckResult> Ports(string lines) => new PortCheck().Evaluate(Subject(), Facts(lines));

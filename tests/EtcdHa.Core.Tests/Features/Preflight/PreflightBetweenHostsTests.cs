@@ -38,7 +38,7 @@ public sealed class PreflightBetweenHostsTests : PreflightTest
         EtcdHostCheck[] rows = Of(await RunAsync(cluster, null, null, Host(cluster, 0, one), Host(cluster, 1, other)), EtcdHostCheckKind.Reachability, member: 0);
 
         Assert.All(rows, r => Assert.Equal(EtcdCheckSeverity.Information, r.Severity));
-        Assert.Contains("no temporary listener was started", rows[0].Finding, StringComparison.Ordinal);
+        Wording.Approve(rows[0].Finding, @"(?<=:)\d+");
     }
 
     [Fact]

@@ -56,6 +56,19 @@ internal static class Told
 
     public static string[] Lines(IEnumerable<CheckResult> results) => [.. results.Select(Line)];
 
+    /// <summary>Asserts the severity of a <see cref="Line"/>, and compares its finding with the approved text.</summary>
+    public static void ApproveFinding(EtcdCheckSeverity severity, string line)
+    {
+        Assert.StartsWith($"{severity}: ", line, StringComparison.Ordinal);
+        Wording.Approve(line);
+    }
+
+    public static void ApproveFindings(string[] lines, params EtcdCheckSeverity[] severities)
+    {
+        Assert.Equal(severities, lines.Select(line => Enum.Parse<EtcdCheckSeverity>(line.Split(':')[0])));
+        Wording.Approve(lines);
+    }
+
     public static string Only(IHostCheck check, string lines, UnitState? kubelet = null, PreflightSubject? subject = null)
         => Line(Assert.Single(check.Evaluate(subject ?? Subject(), Facts(lines, kubelet))));
 }

@@ -29,7 +29,7 @@ public sealed class RecoveryOptionsTests
 
             Assert.Equal(["newer", "infra0", older.Path, "foreign"], found.Select(o => o.Source));
             Assert.Equal((same.Revision, same.ConsistentIndex, same.Term), (found[1].Revision, found[1].Index, found[1].Term));
-            Assert.EndsWith($"(after revision {older.Revision}, up to at least 500)", found[2].DataLoss, StringComparison.Ordinal);
+            Assert.Matches($@"\b{older.Revision}\b.*\b500\b", found[2].DataLoss);
             Assert.Equal([2, 3, 4, null], found.Select(o => o.Number));
             Assert.Equal((EtcdRecoveryMethod.None, ""), (found[3].Method, found[3].Command));
 

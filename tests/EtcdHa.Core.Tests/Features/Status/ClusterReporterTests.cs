@@ -61,7 +61,7 @@ public sealed class ClusterReporterTests
     }
 
     [Fact]
-    public async Task What_was_changed_on_the_host_is_wrong_in_its_row_and_a_change_that_is_needed()
+    public async Task A_change_on_the_host_is_a_finding_in_its_row_and_a_pending_change()
     {
         await using TestCluster cluster = await BuiltAsync();
         cluster.Host.Write(MemberSteps.ManifestPath, "spec:\n  containers:\n  - image: registry.example/etcd:1\n", "600");
@@ -70,17 +70,17 @@ public sealed class ClusterReporterTests
 
         ClusterReport report = await ReportAsync(cluster);
 
-        Assert.Equal(["content differs"], Row(report, MemberSteps.ManifestPath).Findings);
-        Assert.Equal(["content differs; mode 0600, desired 0644"], Row(report, DropIn).Findings);
+        Wording.Approve(Row(report, MemberSteps.ManifestPath).Findings);
+        Wording.Approve(Row(report, DropIn).Findings);
         Assert.False(Row(report, MemberSteps.KubeletUnit).Right);
         Assert.Equal(3, report.Summary.PendingChanges);
         Assert.Equal(3, report.Plan!.Steps.Count);
-        Assert.Contains(report.Summary.Findings, f => f is { Member: "infra0", Text: "the kubelet is failed (failed)" });
-        Assert.Contains(report.Summary.Findings, f => f.Text.StartsWith("the manifest uses registry.example/etcd:1", StringComparison.Ordinal));
+        Wording.Approve(report.Summary.Findings.Where(f => f.Member == "infra0" && f.Text.Contains("(failed)", StringComparison.Ordinal)).Select(f => f.Text));
+        Wording.Approve(report.Summary.Findings.Select(f => f.Text).Where(text => text.Contains("registry.example/etcd:1", StringComparison.Ordinal)));
     }
 
     [Fact]
-    public async Task Without_the_staging_folder_the_host_is_judged_by_its_own_CA_and_changes_are_not_known()
+    public async Task Without_the_staging_folder_the_host_is_verified_with_its_own_CA_and_changes_are_unknown()
     {
         await using TestCluster cluster = await BuiltAsync();
         Directory.Delete(cluster.StagingPath, recursive: true);
@@ -89,11 +89,11 @@ public sealed class ClusterReporterTests
 
         Assert.All(report.Files, f => Assert.True(f.Right, $"{f.Path}: {string.Join("; ", f.Findings)}"));
         Assert.Null(report.Summary.PendingChanges);
-        Assert.Contains("no certificates", report.Summary.PendingProblem, StringComparison.Ordinal);
+        Wording.Approve(report.Summary.PendingProblem);
     }
 
     [Fact]
-    public async Task A_host_whose_kubelet_is_gone_is_a_row_that_says_so_and_a_program_for_images_that_hangs_costs_the_digest_only()
+    public async Task A_missing_kubelet_is_reported_and_a_hanging_image_tool_only_loses_the_digest()
     {
         await using TestCluster cluster = await BuiltAsync();
         cluster.Host.Install("crictl", "[ \"$1\" != images ] || exit 3");
@@ -101,7 +101,7 @@ public sealed class ClusterReporterTests
 
         ClusterReport report = await ReportAsync(cluster);
 
-        Assert.Contains("kubelet.service was not found", Assert.Single(Row(report, MemberSteps.KubeletUnit).Findings), StringComparison.OrdinalIgnoreCase);
+        Wording.Approve(Assert.Single(Row(report, MemberSteps.KubeletUnit).Findings));
         Assert.Equal("not-found", report.Members[0].Host.KubeletState);
         Assert.Null(report.Members[0].Host.ImageDigest);
         Assert.NotNull(report.Summary.PendingProblem);

@@ -53,11 +53,12 @@ public sealed class ClusterStatusTests
     }
 
     [Fact]
-    public void What_nobody_told_is_unknown_although_a_member_serves()
+    public void The_state_is_unknown_without_a_member_list_even_if_a_member_is_healthy()
     {
         EtcdClusterStatus status = ClusterStatus.Of(Quorum("SSS") with { IsMemberListKnown = false }, null, [], Now);
 
-        Assert.Equal((Unknown, "no member returned the member list"), (status.State, status.Reason));
+        Assert.Equal(Unknown, status.State);
+        Wording.Approve(status.Reason);
     }
 
     public static TheoryData<string, EtcdEndpointHealth, EtcdClusterState, string> Troubles { get; } = new()
@@ -95,19 +96,20 @@ public sealed class ClusterStatusTests
     }
 
     [Fact]
-    public void A_member_that_only_the_topology_has_is_told()
+    public void A_member_that_is_only_in_the_topology_is_reported()
     {
         EtcdQuorum quorum = Quorum("SSSSS");
         EtcdClusterStatus status = ClusterStatus.Of(quorum with { Members = [.. quorum.Members.Take(4)] }, null, [], Now);
 
-        Assert.Equal((Degraded, 4, "infra4 is in the topology but is not a member of the cluster"), (status.State, status.Voters, status.Reason));
+        Assert.Equal((Degraded, 4), (status.State, status.Voters));
+        Wording.Approve(status.Reason);
     }
 
     [Fact]
-    public void One_without_a_leader_does_not_say_that_the_others_are_lost()
+    public void One_member_without_a_leader_does_not_imply_that_quorum_is_lost()
     {
-        Assert.StartsWith("infra0: no leader, and no other member is reachable", Status("L??").Reason, StringComparison.Ordinal);
-        Assert.StartsWith("quorum is lost", Status("NNN").Reason, StringComparison.Ordinal);
+        Wording.Approve(Status("L??").Reason);
+        Wording.Approve(Status("NNN").Reason);
     }
 
     [Fact]

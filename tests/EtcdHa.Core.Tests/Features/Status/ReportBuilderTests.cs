@@ -17,15 +17,16 @@ public sealed class ReportBuilderTests
     }
 
     [Fact]
-    public void One_sick_member_makes_the_cluster_not_healthy_and_is_named_with_its_reason()
+    public void One_unhealthy_member_makes_the_cluster_unhealthy_and_is_named_with_its_reason()
     {
         ClusterReport report = SampleReport.Of(
             SampleReport.Topology, health: h => h.Member!.Name == "infra1" ? h with { Healthy = false, Error = "connection refused" } : h);
 
         Assert.False(report.Summary.Healthy);
         Assert.Equal(2, report.Summary.HealthyMembers);
-        Assert.Equal(
-            new ReportFinding(ReportSeverity.Problem, "infra1", "https://10.0.0.7:2379 is not healthy: connection refused"), Assert.Single(report.Summary.Findings));
+        ReportFinding finding = Assert.Single(report.Summary.Findings);
+        Assert.Equal((ReportSeverity.Problem, "infra1"), (finding.Severity, finding.Member));
+        Wording.Approve(finding.Text);
     }
 
     [Fact]
@@ -39,21 +40,23 @@ public sealed class ReportBuilderTests
     }
 
     [Theory]
-    [InlineData(-1, nameof(ReportSeverity.Problem), "the certificate etcd/server expired on 2026-11-25")]
-    [InlineData(29.9, nameof(ReportSeverity.Warning), "the certificate etcd/server expires on 2026-12-26, in 29 days")]
-    public void A_certificate_that_ends_soon_is_a_warning_and_one_that_ended_a_problem(double days, string severity, string text)
+    [InlineData(-1, nameof(ReportSeverity.Problem))]
+    [InlineData(29.9, nameof(ReportSeverity.Warning))]
+    public void An_expiring_certificate_is_a_warning_and_an_expired_certificate_is_a_problem(double days, string severity)
     {
         ClusterReport report = SampleReport.Of(SampleReport.Topology, host: host => host with
         {
             Certificates = [.. host.Certificates.Select(c => c is { Name: "etcd/server", Member: "infra2" } ? c with { NotAfter = SampleReport.Now.AddDays(days) } : c)],
         });
 
-        Assert.Equal(new ReportFinding(Enum.Parse<ReportSeverity>(severity), "infra2", text), Assert.Single(report.Summary.Findings));
+        ReportFinding finding = Assert.Single(report.Summary.Findings);
+        Assert.Equal((Enum.Parse<ReportSeverity>(severity), "infra2"), (finding.Severity, finding.Member));
+        Wording.Approve(finding.Text);
         Assert.Equal("infra2", report.Summary.FirstExpiry!.Member);
     }
 
     [Fact]
-    public void Problems_come_before_warnings_and_what_differs_between_hosts_is_told_with_both_values()
+    public void Problems_come_before_warnings_and_differences_between_hosts_show_both_values()
     {
         ClusterReport report = SampleReport.Of(SampleReport.Topology, host: host => host.Host.HostName != "infra2" ? host : host with
         {
@@ -61,14 +64,7 @@ public sealed class ReportBuilderTests
             Files = [.. host.Files, SampleReport.File(SampleReport.Topology.Members[2], "/etc/kubernetes/pki/etcd/ca.key", null, "0600", "unexpected: the CA's key must not be on this host")],
         });
 
-        Assert.Equal(
-            [
-                "Problem infra2: the kubelet is activating (auto-restart)",
-                "Problem infra2: /etc/kubernetes/pki/etcd/ca.key: unexpected: the CA's key must not be on this host",
-                "Warning infra2: the manifest uses registry.k8s.io/etcd:3.5.30-0 instead of registry.k8s.io/etcd:3.6.8-0",
-                "Warning : the kubelet version differs between hosts: v1.36.3 on infra0, infra1; v1.35.0 on infra2",
-            ],
-            report.Summary.Findings.Select(f => $"{f.Severity} {f.Member}: {f.Text}"));
+        Wording.Approve(report.Summary.Findings.Select(f => $"{f.Severity} {f.Member}: {f.Text}"));
     }
 
     [Fact]
@@ -98,7 +94,7 @@ public sealed class ReportBuilderTests
     }
 
     [Fact]
-    public void What_is_still_to_be_done_is_a_warning_and_a_plan_without_outcomes()
+    public void Pending_changes_are_a_warning_and_a_plan_without_outcomes()
     {
         ClusterReport report = SampleReport.Of(
             SampleReport.Topology, material: m => m with { Pending = SampleReport.Plan(SampleReport.Topology, SampleReport.Step(1, 0), SampleReport.Step(2, 1)) });
@@ -106,11 +102,11 @@ public sealed class ReportBuilderTests
         Assert.Equal((null, 2), (report.Summary.Changes, report.Summary.PendingChanges));
         Assert.Null(report.Run);
         Assert.All(report.Plan!.Steps, s => Assert.Null(s.Outcome));
-        Assert.StartsWith("the hosts differ from the topology. Plan: 2 to update", Assert.Single(report.Summary.Findings).Text, StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(report.Summary.Findings).Text);
     }
 
     [Fact]
-    public void A_runs_plan_has_its_steps_with_what_became_of_each_and_when()
+    public void The_plan_of_a_run_has_the_outcome_and_time_of_each_step()
     {
         EtcdPlan plan = SampleReport.Plan(SampleReport.Topology, SampleReport.Step(1, 0, EtcdPlanPhase.Kubelet), SampleReport.Step(2, 0), SampleReport.Step(3, 1), SampleReport.Step(4, 2));
         EtcdRun run = SampleReport.Run(
@@ -124,7 +120,7 @@ public sealed class ReportBuilderTests
         Assert.Equal("the disk is full", report.Plan.Steps[2].Error);
         Assert.Equal((new string('7', 64), new string('8', 64)), (report.Plan.Steps[1].Before!.Sha256, report.Plan.Steps[1].After.Sha256));
         Assert.Equal(("Partial", "infra1: the disk is full", 40d), (report.Run!.Outcome, report.Run.Reason, report.Run.DurationSeconds!.Value));
-        Assert.Contains(report.Summary.Findings, f => f is { Severity: ReportSeverity.Problem, Text: "the outcome of the run is Partial: infra1: the disk is full" });
+        Wording.Approve(report.Summary.Findings.Where(f => f.Severity == ReportSeverity.Problem).Select(f => f.Text));
         Assert.DoesNotContain("hunter2", ReportJson.Write(report) + ReportHtml.Write(report), StringComparison.Ordinal);
     }
 }

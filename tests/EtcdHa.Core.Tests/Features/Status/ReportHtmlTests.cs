@@ -10,7 +10,7 @@ public sealed partial class ReportHtmlTests
     private const string Hostile = "<script>alert(1)</script>\"'&{0}<img src=x onerror=y>";
 
     [Fact]
-    public void The_page_has_its_sections_in_order_and_each_table_its_columns()
+    public void The_report_has_its_sections_in_order_and_each_table_its_columns()
     {
         XElement body = Body(FilledReport.With("text"));
         string[] outline =
@@ -19,31 +19,7 @@ public sealed partial class ReportHtmlTests
                 .Concat(section.Descendants("thead").Select(h => "  " + string.Join(" | ", h.Descendants("th").Select(c => c.Value))))),
         ];
 
-        Assert.Equal(
-            [
-                "text",
-                "What needs attention",
-                "Health",
-                "  Member | Health | Role | etcd | Raft term | Raft index | Database | Latency",
-                "Member IDs and URLs",
-                "  Member | URLs | Member ID | Joined | Cluster ID",
-                "Hosts",
-                "  Member | Host | kubelet | Container runtime | Image and digest",
-                "Backups",
-                "  Member | Timer | Last backup | Next run",
-                "  Backup file | Time | Revision | Size | State",
-                "Plan and run",
-                "  # | Member | Step | Reason | Before and after | Result",
-                "Certificates",
-                "  Certificate | Subject and SANs | Serial number | Valid from | Valid until",
-                "Control plane certificates",
-                "  Certificate | Subject | Serial number | Valid until | State",
-                "Topology",
-                "Files",
-                "  text | Path or unit | Owner | Mode | SHA-256 | State",
-                "About this report",
-            ],
-            outline);
+        Wording.Approve(outline);
     }
 
     [Fact]
@@ -98,15 +74,12 @@ public sealed partial class ReportHtmlTests
     }
 
     [Fact]
-    public void A_section_of_nothing_says_so()
+    public void An_empty_section_explains_why_it_is_empty()
     {
-        string text = Spaces().Replace(Body(SampleReport.Nothing()).Value, " ");
+        string[] sections = [.. Body(SampleReport.Nothing()).Elements().Select(section => Spaces().Replace(section.Value, " ").Trim())];
 
-        Assert.Contains("Not checked", text, StringComparison.Ordinal);
-        Assert.Contains("health was not checked: no client certificate", text, StringComparison.Ordinal);
-        Assert.Contains("the host could not be inspected: no route", text, StringComparison.Ordinal);
-        Assert.Contains("Certificates No certificates were found.", text, StringComparison.Ordinal);
-        Assert.Contains("Files No files were inspected.", text, StringComparison.Ordinal);
+        Wording.Mentions(string.Join(' ', sections), "no client certificate", "no route");
+        Wording.Approve(sections);
     }
 
     [Fact]
@@ -137,7 +110,7 @@ public sealed partial class ReportHtmlTests
         string summary = Section(report, "summary").Value;
 
         Assert.Equal(hasAdvisory, summary.Contains("GHSA-6vch-q96h-7gc3", StringComparison.Ordinal));
-        Assert.Equal(!hasAdvisory, summary.Contains("Nothing needs attention", StringComparison.Ordinal));
+        Wording.Approve(Spaces().Replace(summary, " ").Trim());
     }
 
     [Fact]
@@ -147,7 +120,9 @@ public sealed partial class ReportHtmlTests
 
         Assert.Equal(["/backups/production-6.db", "/backups/production-30.db"], Section(report, "backups").Descendants("code").Select(c => c.Value));
         Assert.Contains(report.Summary.Findings, finding => finding.Text.Contains("Stale", StringComparison.Ordinal));
-        Assert.Matches("(?s)apiserver-etcd-client.crt.*2026-12-02.*Expiring.*10.0.0.11.*not checked", Section(report, "control-plane").Value);
+        string controlPlane = Spaces().Replace(Section(report, "control-plane").Value, " ").Trim();
+        Assert.Matches("apiserver-etcd-client.crt.*2026-12-02.*Expiring.*10.0.0.11", controlPlane);
+        Wording.Approve(controlPlane);
     }
 
     private static XDocument Page(ClusterReport report)

@@ -126,7 +126,7 @@ public sealed class MemberRemoverTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => RemoveAsync(host, TimeSpan.FromSeconds(1)));
 
         Assert.Equal("EtcdStopTimeout", error.ErrorId);
-        Assert.Contains("the kubelet is inactive (dead)", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "kubelet", "inactive (dead)");
         Assert.Equal("manifest", host.Read(Manifest));
         Assert.True(File.Exists(host["/etc/kubernetes/pki/etcd/server.key"]));
         Assert.True(File.Exists(host[_topology.DataDirectory + "/member/wal/0.wal"]));

@@ -21,7 +21,7 @@ public sealed class ClusterUpgradeTests
         var update = new ClusterUpgrade(View("3.5.16", "3.5.32", "3.5.32"), UpgradePath.Desired(Topology, "3.6.14", null), "/staging");
 
         Assert.Equal(["3.5.32-0", "3.6.14-0"], update.Hops.Select(l => l.ImageTag));
-        Assert.Equal("from etcd 3.5.16 and 3.5.32 to 3.5.32, then 3.6.14", Row(update, EtcdUpgradeCheckKind.UpgradePath).Finding);
+        Wording.Approve(Row(update, EtcdUpgradeCheckKind.UpgradePath).Finding);
         Assert.Equal("infra0: 3.5.16; infra1, infra2: 3.5.32", Row(update, EtcdUpgradeCheckKind.Version).Finding);
         Assert.DoesNotContain(update.Evaluate(), c => c.Severity == EtcdCheckSeverity.Error);
     }
@@ -47,11 +47,11 @@ public sealed class ClusterUpgradeTests
 
     [Theory]
     [InlineData("3.6.14", "3.5.33", true, null)]
-    [InlineData("3.6.14", "3.5.33", false, "Use -Downgrade ")]
-    [InlineData("3.7.1", "3.5.33", true, "Update-EtcdCluster -Downgrade: 3.6.")]
-    [InlineData("3.6.14", "3.5.16", true, ", then 3.5.16.")] // from there no member could get 3.6 again
-    [InlineData("3.6.14", "3.4.23", true, "-Downgrade can reach 3.5.")]
-    [InlineData("3.5.33", "3.4.23", true, "restored from a snapshot.")]
+    [InlineData("3.6.14", "3.5.33", false, "-Downgrade")]
+    [InlineData("3.7.1", "3.5.33", true, "Update-EtcdCluster -Downgrade")]
+    [InlineData("3.6.14", "3.5.16", true, "3.5.16")] // from there no member could get 3.6 again
+    [InlineData("3.6.14", "3.4.23", true, "-Downgrade")]
+    [InlineData("3.5.33", "3.4.23", true, "snapshot")]
     public void Fault64_etcd_goes_back_one_minor_by_its_own_API_and_from_3_6_on(string now, string desired, bool mayDowngrade, string? remedy)
     {
         EtcdTopology topology = Topology with { ImageTag = now + "-0" };
@@ -59,7 +59,8 @@ public sealed class ClusterUpgradeTests
 
         EtcdUpgradeCheck path = Row(update, EtcdUpgradeCheckKind.UpgradePath);
         Assert.Equal(remedy is null ? EtcdCheckSeverity.Passed : EtcdCheckSeverity.Error, path.Severity);
-        Assert.Contains(remedy ?? "", path.Remedy, StringComparison.Ordinal);
+        Wording.Mentions(path.Remedy, remedy ?? "");
+        Wording.Approve(path.Remedy);
         Assert.True(update.DowngradesData);
     }
 

@@ -18,22 +18,28 @@ public sealed class DataOwnershipTests
 
     // The founder of a cluster that grew since is still the same member.
     [Fact]
-    public void The_ids_the_topology_founds_are_the_members_own() => Assert.Equal(
-        new(EtcdDataOwner.ThisMember, "/var/lib/etcd holds the data of member a19ddf3ef9f38b65 of cluster 8d971f096edb4c69, last written 2026-11-23 05:19 UTC: infra0's own data"),
-        Judge(Cluster, 0, Found));
+    public void Data_with_the_bootstrap_IDs_of_the_topology_belongs_to_the_member()
+    {
+        DataOwnership judgement = Judge(Cluster, 0, Found);
+        Assert.Equal(EtcdDataOwner.ThisMember, judgement.Owner);
+        Wording.Approve(judgement.Text);
+    }
 
     [Fact]
-    public void Another_members_data_of_the_same_cluster_is_named() => Assert.Equal(
-        new(EtcdDataOwner.ThisCluster, "/var/lib/etcd holds the data of member a19ddf3ef9f38b65 of cluster 8d971f096edb4c69: the topology's cluster, but the data of infra0, not of infra1"),
-        Judge(Cluster, 1, Found with { WrittenAt = null }));
+    public void Another_members_data_of_the_same_cluster_is_named()
+    {
+        DataOwnership judgement = Judge(Cluster, 1, Found with { WrittenAt = null });
+        Assert.Equal(EtcdDataOwner.ThisCluster, judgement.Owner);
+        Wording.Approve(judgement.Text);
+    }
 
     [Fact]
-    public void An_id_nobody_can_compute_in_the_right_cluster_is_a_member_that_was_added()
+    public void An_unknown_member_ID_in_the_same_cluster_is_a_member_that_was_added_later()
     {
         DataOwnership judgement = Judge(Cluster, 0, Found with { Metadata = WalBytes.Ids with { MemberId = 0xf4b8d9506752fd3 } });
         Assert.Equal(EtcdDataOwner.ThisCluster, judgement.Owner);
-        Assert.Contains("member f4b8d9506752fd3 of cluster", judgement.Text, StringComparison.Ordinal);
-        Assert.EndsWith("but not infra0's bootstrap ID, a19ddf3ef9f38b65: the member was added later, or had a different peer URL", judgement.Text, StringComparison.Ordinal);
+        Wording.Mentions(judgement.Text, "f4b8d9506752fd3", "a19ddf3ef9f38b65");
+        Wording.Approve(judgement.Text);
     }
 
     [Fact]
@@ -41,7 +47,7 @@ public sealed class DataOwnershipTests
     {
         DataOwnership judgement = Judge(Cluster with { InitialClusterToken = "next-build" }, 0, Found);
         Assert.Equal(EtcdDataOwner.AnotherCluster, judgement.Owner);
-        Assert.Matches("of cluster 8d971f096edb4c69, .*; the topology's cluster ID is [0-9a-f]+$", judgement.Text);
+        Wording.Approve(judgement.Text);
     }
 
     [Fact]
@@ -50,18 +56,18 @@ public sealed class DataOwnershipTests
         EtcdTopology page = Samples.Page() with { Members = [Cluster.Members[0]] };
         WalMetadata ids = new(EtcdIds.MemberId(page, page.Members[0]), EtcdIds.ClusterId(page));
 
-        Assert.EndsWith("etcd's default initial-cluster-token)", Judge(page with { InitialClusterToken = WalBytes.Token }, 0, Found with { Metadata = ids }).Text, StringComparison.Ordinal);
+        Wording.Approve(Judge(page with { InitialClusterToken = WalBytes.Token }, 0, Found with { Metadata = ids }).Text);
         DataOwnership own = Judge(page, 0, Found with { Metadata = ids });
         Assert.Equal(EtcdDataOwner.ThisMember, own.Owner);
-        Assert.EndsWith("an older cluster on the same addresses would have the same IDs", own.Text, StringComparison.Ordinal);
+        Wording.Approve(own.Text);
     }
 
     [Fact]
-    public void What_cannot_be_told_is_said_to_be_so()
+    public void An_unknown_owner_is_reported_with_the_reason()
     {
-        Assert.Contains("token has not been generated yet", Unknown(Cluster with { InitialClusterToken = null, IsTokenGenerated = true }, Found), StringComparison.Ordinal);
-        Assert.EndsWith("no write-ahead log file can be read", Unknown(Cluster, Found with { Metadata = null }), StringComparison.Ordinal);
-        Assert.Contains("failed during its first start", Unknown(Cluster, Found with { Metadata = null, WrittenAt = null }), StringComparison.Ordinal);
+        Wording.Approve(Unknown(Cluster with { InitialClusterToken = null, IsTokenGenerated = true }, Found));
+        Wording.Approve(Unknown(Cluster, Found with { Metadata = null }));
+        Wording.Approve(Unknown(Cluster, Found with { Metadata = null, WrittenAt = null }));
 
         static string Unknown(EtcdTopology topology, DataDirectoryState found)
         {

@@ -26,8 +26,8 @@ public sealed class StaleDataTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host, Another, EtcdStaleData.Refuse));
 
         Assert.Equal("DataDirectoryStale", error.ErrorId);
-        Assert.Contains(Data + " holds the data of member a19ddf3ef9f38b65 of cluster 8d971f096edb4c69", error.Message, StringComparison.Ordinal);
-        Assert.Contains("the topology's cluster ID is ", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, Data, "a19ddf3ef9f38b65", "8d971f096edb4c69");
+        Wording.Approve(error.Message, Wording.Time, "(?<= )(?!a19ddf3ef9f38b65|8d971f096edb4c69)[0-9a-f]{12,16}");
         Assert.Contains("-StaleData MoveAside", error.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal(before, host.Snapshot());
     }
@@ -41,7 +41,7 @@ public sealed class StaleDataTests
 
         EtcdStepResult move = pod.Steps[0];
         Assert.Equal((EtcdChange.MovedAside, Data + "/member"), (move.Change, move.Target));
-        Assert.Contains("of cluster 8d971f096edb4c69", move.Reason, StringComparison.Ordinal);
+        Wording.Mentions(move.Reason, "8d971f096edb4c69");
         Assert.Empty(Directory.GetFileSystemEntries(host[Data]));
         string aside = Assert.Single(Directory.GetDirectories(host["/var/lib/"], Path.GetFileName(Data) + ".20*"));
         Assert.Equal(WalBytes.Head, await File.ReadAllBytesAsync(aside + "/member/wal/0000000000000000-0000000000000000.wal", TestContext.Current.CancellationToken));

@@ -63,14 +63,13 @@ public sealed class HostPlacementFaultTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(Certificate, Key));
 
-        Assert.Equal(
-            $"{TestHost.HostName} failed to place files (exit code 74): the checksum of {Key.Path} differs after the transfer", error.Message);
+        Wording.Approve(error.Message);
         Assert.Equal(("old certificate", "old key"), (host.Read(Certificate.Path), host.Read(Key.Path)));
         Assert.Empty(host.StagingDirectories);
     }
 
     [Fact]
-    public async Task A_full_disk_is_told_so_and_everything_stays_as_it_was()
+    public async Task A_full_disk_is_reported_and_nothing_is_changed()
     {
         await using TestHost host = await WithOldFilesAsync();
         host.Around(
@@ -81,7 +80,7 @@ public sealed class HostPlacementFaultTests
 
         Assert.Equal("HostDiskFull", error.ErrorId);
         Assert.Contains("base64: write error: No space left on device; ", error.Message, StringComparison.Ordinal);
-        Assert.Contains("; " + Key.Path + " could not be staged in /etc/kubernetes/pki/.etcdha.", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "; " + Key.Path + " ", " /etc/kubernetes/pki/.etcdha.");
         Assert.Equal("server.key\n", await File.ReadAllTextAsync(Path.Combine(host.Root, "listing"), TestContext.Current.CancellationToken));
         Assert.Equal("old key", await File.ReadAllTextAsync(Path.Combine(host.Root, "key"), TestContext.Current.CancellationToken));
     }
@@ -112,7 +111,7 @@ public sealed class HostPlacementFaultTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(Key, file));
 
         Assert.Equal("HostFileSystemMismatch", error.ErrorId);
-        Assert.StartsWith($"{TestHost.HostName}: /etc/kubernetes/pki/etcd is on a different file system", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, $"{TestHost.HostName}: /etc/kubernetes/pki/etcd ");
         Assert.Equal("old key", host.Read(Key.Path));
         Assert.Empty(host.StagingDirectories);
     }
@@ -136,7 +135,7 @@ public sealed class HostPlacementFaultTests
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(Certificate, Key));
 
-        Assert.EndsWith($"mv: Operation not permitted; stopped at {Key.Path}; the files before it are in place", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
         Assert.Equal(("new certificate\n", "old key"), (host.Read(Certificate.Path), host.Read(Key.Path)));
         Assert.Empty(host.StagingDirectories);
 
@@ -192,7 +191,8 @@ public sealed class HostPlacementFaultTests
 
         IReadOnlyList<StepChange> changes = await host.ApplyAsync(steps);
 
-        Assert.Equal((EtcdChange.Updated, "content differs"), (changes[^1].Change, changes[^1].Reason));
+        Assert.Equal(EtcdChange.Updated, changes[^1].Change);
+        Wording.Approve(changes[^1].Reason);
         Assert.Equal("manifest\n", host.Read(MemberSteps.ManifestPath));
         Assert.Equal(["etcd.yaml"], Directory.GetFileSystemEntries(host["/etc/kubernetes/manifests"]).Select(Path.GetFileName));
     }

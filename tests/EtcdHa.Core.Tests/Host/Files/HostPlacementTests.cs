@@ -72,18 +72,19 @@ public sealed class HostPlacementTests
     }
 
     [Theory]
-    [InlineData("other\n", "600", "0:0", "content differs")]
-    [InlineData("key\n", "644", "0:0", "mode 0644, desired 0600")]
-    [InlineData("key\n", "600", "1000:1000", "owner ubuntu:ubuntu, desired root:root")]
-    [InlineData("", "600", "0:0", "content differs")]
-    public async Task A_file_that_differs_is_replaced_by_another_one(string content, string mode, string owner, string reason)
+    [InlineData("other\n", "600", "0:0")]
+    [InlineData("key\n", "644", "0:0")]
+    [InlineData("key\n", "600", "1000:1000")]
+    [InlineData("", "600", "0:0")]
+    public async Task A_file_that_differs_is_replaced_by_another_one(string content, string mode, string owner)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(Key.Path, content, mode, owner);
 
         StepChange change = (await host.ApplyAsync(Key))[0];
 
-        Assert.Equal((EtcdChange.Updated, reason), (change.Change, change.Reason));
+        Assert.Equal(EtcdChange.Updated, change.Change);
+        Wording.Approve(change.Reason);
         Assert.Equal("key\n", host.Read(Key.Path));
         Assert.Equal("0:0 600 regular file", host.Stat(Key.Path));
     }
@@ -125,7 +126,8 @@ public sealed class HostPlacementTests
 
         StepChange change = (await host.ApplyAsync(Key))[0];
 
-        Assert.Equal((EtcdChange.Updated, "not a regular file"), (change.Change, change.Reason));
+        Assert.Equal(EtcdChange.Updated, change.Change);
+        Wording.Approve(change.Reason);
         Assert.Equal("0:0 600 regular file", host.Stat(Key.Path));
         Assert.Equal("precious", host.Read("/etc/precious"));
     }
@@ -183,7 +185,7 @@ public sealed class HostPlacementTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_lies_in_the_way_is_named_and_nothing_is_touched(bool directoryInTheWay)
+    public async Task A_path_of_the_wrong_type_is_reported_and_nothing_is_changed(bool directoryInTheWay)
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Write(directoryInTheWay ? Key.Path + "/x" : Pki.Path, "");
@@ -192,7 +194,7 @@ public sealed class HostPlacementTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => host.ApplyAsync(directoryInTheWay ? [Key] : [Pki]));
 
         Assert.Equal("HostPathTypeMismatch", error.ErrorId);
-        Assert.Equal($"{TestHost.HostName}: {(directoryInTheWay ? Key.Path + " exists but is not a file." : Pki.Path + " exists but is not a directory.")} Nothing was changed.", error.Message);
+        Wording.Approve(error.Message);
         Assert.Equal(before, host.Snapshot());
     }
 
@@ -219,7 +221,7 @@ public sealed class HostPlacementTests
     }
 
     [Fact]
-    public async Task A_user_without_home_is_told_so_and_nothing_goes_to_the_root_directory()
+    public async Task A_missing_home_directory_is_reported_and_nothing_is_written_to_the_root_directory()
     {
         await using TestHost host = await TestHost.CreateAsync();
         File.WriteAllText(host["/etc/passwd"], "root:x:0:0::/root:/bin/sh\nubuntu:x:1000:1000:::/bin/sh\n");
@@ -227,7 +229,7 @@ public sealed class HostPlacementTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(
             () => host.ApplyAsync(new FileStep("~/x", "x"u8.ToArray(), HostStep.SshUserOwner, Readable, "~")));
 
-        Assert.Equal($"{TestHost.HostName} failed to inspect the host (exit code 73): the user ubuntu has no home directory", error.Message);
+        Wording.Approve(error.Message);
         Assert.False(File.Exists("/x"));
     }
 

@@ -28,7 +28,7 @@ public sealed class ImagePullerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Tools))]
-    public async Task The_program_that_fits_the_runtime_pulls_once(string tool, string socket, string facts, string pull)
+    public async Task The_tool_for_the_runtime_pulls_once(string tool, string socket, string facts, string pull)
     {
         await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", socket);
         Install(host, tool);
@@ -40,7 +40,7 @@ public sealed class ImagePullerTests : IDisposable
         Assert.Equal((EtcdChange.Unchanged, tool, Image, Id), (second.Status, second.Tool, second.Image, second.Digest));
         string[] calls = [.. Calls(host).Where(c => c.StartsWith(tool, StringComparison.Ordinal) && !c.StartsWith(tool + " info", StringComparison.Ordinal))];
         Assert.Equal(new[] { facts, pull, facts, facts }.Select(c => $"{tool} {c.Replace("IMAGE", Image, StringComparison.Ordinal)}"), calls);
-        Assert.DoesNotContain(_warnings, w => w.Contains("image store", StringComparison.Ordinal));
+        Wording.Approve(_warnings);
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class ImagePullerTests : IDisposable
     [InlineData("crio/crio.sock", "ctr podman docker", "podman", false)]
     [InlineData("cri-dockerd.sock", "crictl docker", "docker", false)]
     [InlineData("", "podman docker", "podman", false)]
-    public async Task The_first_program_that_feeds_the_kubelets_runtime_is_taken_and_another_is_a_warning(string socket, string tools, string chosen, bool warns)
+    public async Task The_first_tool_that_shares_the_image_store_is_used_and_any_other_causes_a_warning(string socket, string tools, string chosen, bool warns)
     {
         await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", socket.Split(' ', StringSplitOptions.RemoveEmptyEntries));
         foreach (string tool in tools.Split(' '))
@@ -59,7 +59,8 @@ public sealed class ImagePullerTests : IDisposable
         }
 
         Assert.Equal(chosen, (await PullAsync(host)).Tool);
-        Assert.Equal(warns, _warnings.Any(w => w.Contains("podman does not share its image store with Containerd", StringComparison.Ordinal)));
+        Assert.Equal(warns, _warnings.Any(w => w.Contains("podman", StringComparison.Ordinal) && w.Contains("Containerd", StringComparison.Ordinal)));
+        Wording.Approve(_warnings);
     }
 
     [Fact]
@@ -76,7 +77,7 @@ public sealed class ImagePullerTests : IDisposable
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task A_pull_that_fails_ends_with_the_programs_own_words_without_control_characters(string shell)
+    public async Task A_failed_pull_reports_the_tool_output_without_control_characters(string shell)
     {
         await using TestHost host = await KubeletLookTests.HostAsync(_sockets, shell, "crio/crio.sock");
         host.Install("crictl", "case $* in *pull*) printf 'pulling\\n\\033[31mmanifest unknown\\033[0m\\007\\n' >&2; exit 1 ;; esac");
@@ -84,11 +85,11 @@ public sealed class ImagePullerTests : IDisposable
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
 
         Assert.Equal("ImagePullFailed", error.ErrorId);
-        Assert.Equal($"{TestHost.HostName}: crictl could not pull {Image}: pulling; [31mmanifest unknown[0m", error.Message);
+        Wording.Approve(error.Message);
     }
 
     [Fact]
-    public async Task B34_The_sandbox_image_the_runtime_is_told_to_use_is_pulled_too()
+    public async Task B34_The_configured_sandbox_image_is_pulled_too()
     {
         await using TestHost host = await KubeletLookTests.HostAsync(_sockets, "/usr/bin/dash", "containerd/containerd.sock");
         host.Write("/etc/containerd/config.toml", "version = 2\n[plugins.\"io.containerd.grpc.v1.cri\"]\nsandbox_image = \"registry.invalid/pause:3.9\"\n");
@@ -102,7 +103,7 @@ public sealed class ImagePullerTests : IDisposable
         host.Install("crictl", "case $* in *pull*pause*) echo 'no such host' >&2; exit 1 ;; *images*etcd*) echo there ;; esac");
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PullAsync(host));
         Assert.Equal("SandboxImagePullFailed", error.ErrorId);
-        Assert.Contains("registry.invalid/pause:3.9, which every pod needs: no such host", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
         Assert.Contains("sandbox_image in /etc/containerd/config.toml", error.RecommendedAction, StringComparison.Ordinal);
     }
 

@@ -67,7 +67,7 @@ public sealed class KubeletInstallerTests
         Assert.Equal(EtcdChange.Unchanged, (await InstallAsync(host)).Status);
 
         File.SetLastWriteTimeUtc(host[KubeletOptions.DefaultConfigPath], DateTime.UtcNow.AddSeconds(10));
-        Assert.Equal("configuration is newer than the running process", (await InstallAsync(host)).Steps[^1].Reason);
+        Wording.Approve((await InstallAsync(host)).Steps[^1].Reason);
     }
 
     [Theory]
@@ -101,7 +101,7 @@ public sealed class KubeletInstallerTests
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/bash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task A_crash_loop_ends_with_what_the_kubelet_itself_said_last(string shell)
+    public async Task A_crash_loop_fails_with_the_last_journal_entries_of_the_kubelet(string shell)
     {
         await using TestHost host = await WithKubeletAsync(shell);
         host.Unit(active: "activating", sub: "auto-restart", pid: 0);
@@ -111,9 +111,7 @@ public sealed class KubeletInstallerTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => InstallAsync(host));
 
         Assert.Equal("KubeletNotRunning", error.ErrorId);
-        Assert.Equal(
-            $"{TestHost.HostName}: the kubelet did not start within 1 s. Last journal entries: \"command failed\" err=\"failed to run Kubelet: running with swap on is not supported\"",
-            error.Message);
+        Wording.Approve(error.Message);
         Assert.Equal("infra0", Assert.IsType<EtcdMember>(error.Subject).Name);
     }
 
@@ -223,7 +221,7 @@ public sealed class KubeletInstallerTests
 
         await InstallAsync(host, log: new OperationLog(_ => { }, warnings.Add));
 
-        Assert.Contains($"{TestHost.HostName}: kubelet.service could not be enabled, so it will not start at boot.", warnings);
+        Wording.Approve(warnings);
     }
 
     [Fact]
@@ -269,7 +267,8 @@ public sealed class KubeletInstallerTests
         EtcdKubeletService service = await InstallAsync(host, new KubeletOptions(Generation: EtcdKubeletGeneration.Flags115));
 
         Assert.Equal((EtcdChange.Updated, EtcdKubeletGeneration.Flags115), (service.Status, service.Generation));
-        Assert.Equal((EtcdChange.Restarted, "configuration changed"), (service.Steps[^1].Change, service.Steps[^1].Reason));
+        Assert.Equal(EtcdChange.Restarted, service.Steps[^1].Change);
+        Wording.Approve(service.Steps[^1].Reason);
         Assert.DoesNotContain("--config", host.Read(KubeletOptions.DefaultDropInPath), StringComparison.Ordinal);
     }
 
@@ -327,7 +326,7 @@ public sealed class KubeletInstallerTests
     [Theory]
     [InlineData("/usr/bin/dash")]
     [InlineData("/usr/bin/busybox")]
-    public async Task B40_Files_with_settings_of_ones_own_are_told_and_stay_under_another_name(string shell)
+    public async Task B40_Customized_files_are_reported_and_kept_under_another_name(string shell)
     {
         const string DropIn = "[Service]\nExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/systemd/system/kubelet.service.d/kubelet.conf --pod-infra-container-image=r/pause:3.2\n";
         await using TestHost host = await WithKubeletAsync(shell);
@@ -342,7 +341,7 @@ public sealed class KubeletInstallerTests
 
         string kept = Assert.Single(Directory.GetFiles(host["/etc/systemd/system/kubelet.service.d"]), f => !f.EndsWith(".conf", StringComparison.Ordinal));
         Assert.Equal((DropIn, "0:0 640 regular file"), (File.ReadAllText(kept), host.Stat(kept)));
-        Assert.EndsWith("; the old file is kept as " + kept[host.Root.Length..], service.Steps.Single(s => s.Target == KubeletOptions.DefaultDropInPath).Reason, StringComparison.Ordinal);
+        Wording.Approve(service.Steps.Single(s => s.Target == KubeletOptions.DefaultDropInPath).Reason.Replace(kept[host.Root.Length..], "<kept file>", StringComparison.Ordinal));
         Assert.Equal(["kubelet-etcd.yaml"], Directory.GetFiles(host["/etc/kubernetes"]).Select(Path.GetFileName));
         Assert.Contains(warnings, w => w.Contains("20-etcd-service-manager.conf sets --pod-infra-container-image, ", StringComparison.Ordinal));
         Assert.Contains(warnings, w => w.Contains("/kubelet.conf sets failSwapOn, ", StringComparison.Ordinal));

@@ -107,10 +107,8 @@ public sealed class HostLockTests
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(second, "/etc/b", "2"));
 
         Assert.Equal("HostLocked", error.ErrorId);
-        Assert.Matches(
-            $@"^{TestHost.HostName}: the host is locked by another run: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since 20..-..-.. ..:..:..Z\); last heartbeat 20..-..-.. ..:..:..Z\.",
-            error.Message);
-        Assert.Matches(@"the lock on .* expires at 20..-..-.. ..:..:..Z, and the next run resumes", error.RecommendedAction);
+        Wording.Approve(error.Message, Wording.Time);
+        Wording.Approve(error.RecommendedAction, Wording.Time);
         Assert.Equal((First, EtcdRunState.Running), (error.Holder!.RunId, error.Holder.State));
         Assert.Equal(40, (error.Holder.ExpiresAt - error.Holder.LastHeartbeat)!.Value.TotalSeconds);
         Assert.False(File.Exists(host["/etc/b"]));
@@ -159,7 +157,8 @@ public sealed class HostLockTests
         await EventuallyAsync(() => PlaceAsync(second, "/etc/b", "2"));
 
         string warning = Assert.Single(_warnings);
-        Assert.Matches(@": an earlier run was interrupted, in the step 'restart the kubelet' that started at 2025-.*: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since .*\)\. This run cleans up", warning);
+        Assert.Matches(@"'restart the kubelet'.* 2025-", warning);
+        Wording.Approve(warning, Wording.Time);
         Assert.Empty(host.StagingDirectories);
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(first, "/etc/c", "3"));
         Assert.Equal(("HostLockLost", Second), (error.ErrorId, error.Holder!.RunId));
@@ -182,12 +181,12 @@ public sealed class HostLockTests
         await PlaceAsync(second, "/etc/a", "1");
         await second.CleanUpInterruptedRunAsync(TestContext.Current.CancellationToken);
 
-        Assert.Contains("between two steps: ada@ws1", Assert.Single(_warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(_warnings), Wording.Time);
         Assert.Empty(host.StagingDirectories);
     }
 
     [Fact]
-    public async Task Nobody_takes_over_while_a_step_still_runs_though_its_workstation_is_long_gone()
+    public async Task A_lock_is_not_taken_over_while_a_step_runs_even_if_its_workstation_is_gone()
     {
         await using TestHost host = await TestHost.CreateAsync();
         await using HostSession first = await host.OpenAsync(First, Short);
@@ -200,7 +199,7 @@ public sealed class HostLockTests
 
         Assert.Equal("HostLocked", error.ErrorId);
         Assert.True(error.Holder!.IsStepRunning);
-        Assert.Contains("expires once the step that is still running on the host has finished", error.RecommendedAction, StringComparison.Ordinal);
+        Wording.Approve(error.RecommendedAction, Wording.Time);
         host.Write("/etc/wake", "");
         await step;
         await EventuallyAsync(() => PlaceAsync(second, "/etc/b", "2"));
@@ -317,11 +316,11 @@ public sealed class HostLockTests
 
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(first, "/etc/b", "2"));
         Assert.Equal("HostLockLost", error.ErrorId);
-        Assert.Contains("the host was rebooted, or the lock was broken", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message, Wording.Time);
 
         await using HostSession second = await host.OpenAsync(Second, log: Log);
         await PlaceAsync(second, "/etc/b", "2");
-        Assert.Contains("was interrupted, between two steps", Assert.Single(_warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(_warnings), Wording.Time);
     }
 
     [Fact]
@@ -357,7 +356,7 @@ public sealed class HostLockTests
         Assert.Equal((EtcdRunState.Stopped, "wait"), (run.State, run.StepInFlight!.Action));
         await using HostSession second = await host.OpenAsync(Second, log: Log);
         await PlaceAsync(second, "/etc/a", "1");
-        Assert.Contains("an earlier run was stopped, in the step 'wait'", Assert.Single(_warnings), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(_warnings), Wording.Time);
         Assert.Single(await RunsAsync(host), r => r.State == EtcdRunState.Stopped);
     }
 
@@ -435,14 +434,15 @@ public sealed class HostLockTests
     }
 
     [Fact]
-    public async Task A_host_without_flock_is_told_so()
+    public async Task A_missing_flock_is_reported()
     {
         await using TestHost host = await TestHost.CreateAsync();
         host.Around("mount --bind /dev/null /usr/bin/flock");
 
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => PlaceAsync(host.Session, "/etc/a", "1"));
 
-        Assert.Equal(("RemoteToolNotFound", $"flock (package util-linux) is not installed on {TestHost.HostName}."), (error.ErrorId, error.Message));
+        Assert.Equal("RemoteToolNotFound", error.ErrorId);
+        Wording.Mentions(error.Message, "flock", "util-linux", TestHost.HostName);
     }
 
     [Fact]

@@ -8,14 +8,14 @@ namespace EtcdHa.Core.Tests.Spec.Releases;
 public sealed class VersionGateTests
 {
     [Theory]
-    [InlineData("v1.36.3", "3.5.24-0", "--feature-gates", "Kubernetes v1.36.3 with image tag 3.6.8-0, or Kubernetes v1.35.7 with image tag 3.5.24-0")]
-    [InlineData("v1.36.3", "3.5.99-custom", "--feature-gates", "Kubernetes v1.35.7 with image tag 3.5.99-custom")]
-    [InlineData("v1.33.13", "3.7.0-0", "--experimental-initial-corrupt-check", "Kubernetes v1.34.10 with image tag 3.7.0-0")]
-    [InlineData("v1.33.13", "3.4.23-0", "/livez and /readyz", "Kubernetes v1.33.13 with image tag 3.5.24-0, or Kubernetes v1.30.14 with image tag 3.4.23-0")]
-    [InlineData("v1.31.0", "3.5.10-0", "/livez and /readyz", "Kubernetes v1.30.14 with image tag 3.5.10-0")]
-    [InlineData("v1.25.0", "3.4.3-0", "--experimental-watch-progress-notify-interval", "Kubernetes v1.24.17 with image tag 3.4.3-0")]
-    [InlineData("v1.16.0", "3.2.24", "--listen-metrics-urls", "Kubernetes v1.15.12 with image tag 3.2.24")]
-    [InlineData("v1.15.12", "3.6.8-0", "a shell in the image", "Kubernetes v1.16.15 with image tag 3.6.8-0")]
+    [InlineData("v1.36.3", "3.5.24-0", "--feature-gates", "v1.36.3 3.6.8-0 v1.35.7 3.5.24-0")]
+    [InlineData("v1.36.3", "3.5.99-custom", "--feature-gates", "v1.35.7 3.5.99-custom")]
+    [InlineData("v1.33.13", "3.7.0-0", "--experimental-initial-corrupt-check", "v1.34.10 3.7.0-0")]
+    [InlineData("v1.33.13", "3.4.23-0", "/livez", "v1.33.13 3.5.24-0 v1.30.14 3.4.23-0")]
+    [InlineData("v1.31.0", "3.5.10-0", "/readyz", "v1.30.14 3.5.10-0")]
+    [InlineData("v1.25.0", "3.4.3-0", "--experimental-watch-progress-notify-interval", "v1.24.17 3.4.3-0")]
+    [InlineData("v1.16.0", "3.2.24", "--listen-metrics-urls", "v1.15.12 3.2.24")]
+    [InlineData("v1.15.12", "3.6.8-0", "shell", "v1.16.15 3.6.8-0")]
     public void A_pair_that_will_not_start_is_refused_with_the_reason_and_the_nearest_pair(string version, string tag, string reason, string nearest)
     {
         EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag });
@@ -24,7 +24,8 @@ public sealed class VersionGateTests
         Assert.Contains($"'{tag}'", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(version, refusal.Message, StringComparison.Ordinal);
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
-        Assert.Contains(nearest, refusal.RecommendedAction, StringComparison.Ordinal);
+        Wording.Mentions(refusal.RecommendedAction, nearest.Split(' '));
+        Wording.Approve([refusal.Message, refusal.RecommendedAction]);
         Assert.Equal(tag, refusal.Subject);
     }
 
@@ -48,21 +49,21 @@ public sealed class VersionGateTests
     }
 
     [Theory]
-    [InlineData("v1.33.13", null, "feature-gates", "3.5.24", "Kubernetes v1.34.10 with image tag 3.6.5-0")]
-    [InlineData("v1.36.3", null, "enable-v2", "3.6.8", "Kubernetes v1.33.13 with image tag 3.5.24-0")]
-    [InlineData("v1.36.3", null, "proxy", "3.6.8", "Kubernetes v1.33.13 with image tag 3.5.24-0")]
-    [InlineData("v1.36.3", "3.7.0-0", "experimental-corrupt-check-time", "3.7.0", "Kubernetes v1.36.5 with image tag 3.6.8-0")]
-    [InlineData("v1.30.14", "3.4.23-0", "socket-reuse-port", "3.4.23", "Kubernetes v1.30.14 with image tag 3.5.15-0")]
-    [InlineData("v1.21.0", null, "max-concurrent-streams", "3.4.13", "Kubernetes v1.22.17 with image tag 3.5.6-0")]
-    [InlineData("v1.36.3", null, "next-cluster-version-compatible", "3.6.8", "none that kubeadm installs")]
-    public void An_extra_argument_that_ends_this_etcd_is_refused(string version, string? tag, string flag, string etcd, string nearest)
+    [InlineData("v1.33.13", null, "feature-gates", "3.5.24")]
+    [InlineData("v1.36.3", null, "enable-v2", "3.6.8")]
+    [InlineData("v1.36.3", null, "proxy", "3.6.8")]
+    [InlineData("v1.36.3", "3.7.0-0", "experimental-corrupt-check-time", "3.7.0")]
+    [InlineData("v1.30.14", "3.4.23-0", "socket-reuse-port", "3.4.23")]
+    [InlineData("v1.21.0", null, "max-concurrent-streams", "3.4.13")]
+    [InlineData("v1.36.3", null, "next-cluster-version-compatible", "3.6.8")]
+    public void An_extra_argument_that_this_etcd_does_not_support_is_refused(string version, string? tag, string flag, string etcd)
     {
         EtcdTopologyException refusal = Refusal(Samples.Page(version) with { ImageTag = tag, ExtraArgs = [new(flag, "x")] });
 
         Assert.Equal("ExtraArgUnsupported", refusal.ErrorId);
         Assert.Contains($"etcd {etcd} ", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains($"--{flag}, which etcd added in ", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains(nearest, refusal.RecommendedAction, StringComparison.Ordinal);
+        Wording.Mentions(refusal.Message, $"--{flag}");
+        Wording.Approve([refusal.Message, refusal.RecommendedAction]);
         Assert.Equal(flag, refusal.Subject);
     }
 
@@ -100,7 +101,7 @@ public sealed class VersionGateTests
 
     [Fact]
     public void An_extra_argument_that_no_known_etcd_has_is_a_warning() =>
-        Assert.Contains(Warnings(Samples.Page() with { ExtraArgs = [new("quota-backend-byte", "1")] }), w => w.Contains("Did you mean --quota-backend-bytes?", StringComparison.Ordinal));
+        Wording.Approve(Warnings(Samples.Page() with { ExtraArgs = [new("quota-backend-byte", "1")] }));
 
     [Theory]
     [InlineData("latest")]
@@ -111,14 +112,14 @@ public sealed class VersionGateTests
         Assert.Contains($"'{tag}'", Assert.Single(Warnings(Samples.Page() with { ImageTag = tag, ExtraArgs = [new("enable-v2", "true")] })), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("v1.22.0", null, "can lose committed writes")]
-    [InlineData("v1.24.0", "3.5.2-0", "can lose committed writes")]
-    [InlineData("v1.24.0", null, "Use 3.5.6 or newer")]
-    [InlineData("v1.21.0", null, "Use 3.4.22 or newer")]
-    [InlineData("v1.13.0", null, "Use 3.4.22 or newer")]
-    [InlineData("v1.33.13", "3.5.25-0", "3.5.32 or newer first")]
-    public void An_etcd_with_a_known_advisory_is_a_warning(string version, string? tag, string advisory) =>
-        Assert.Contains(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }), w => w.Contains(advisory, StringComparison.Ordinal));
+    [InlineData("v1.22.0", null)]
+    [InlineData("v1.24.0", "3.5.2-0")]
+    [InlineData("v1.24.0", null)]
+    [InlineData("v1.21.0", null)]
+    [InlineData("v1.13.0", null)]
+    [InlineData("v1.33.13", "3.5.25-0")]
+    public void An_etcd_with_a_known_advisory_is_a_warning(string version, string? tag) =>
+        Wording.Approve(EtcdAdvisories.Of(Samples.Page(version) with { ImageTag = tag }));
 
     [Theory]
     [InlineData("v1.36.3", null)]

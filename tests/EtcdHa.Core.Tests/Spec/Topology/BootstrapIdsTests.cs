@@ -28,36 +28,35 @@ public sealed class BootstrapIdsTests
         IReadOnlyList<string> texts = Explain(Cluster, Founded, "b820765565247b8f", Founded);
 
         Assert.Equal(("", ""), (texts[0], texts[2]));
-        Assert.StartsWith($"infra1 runs in cluster b820765565247b8f, but the other members run in the topology's cluster {Founded}. etcd logs \"cluster ID mismatch\". The member's /var/lib/etcd is left over", texts[1], StringComparison.Ordinal);
+        Wording.Approve(texts[1]);
     }
 
     [Fact]
-    public void Also_one_that_has_the_data_of_another_cluster_beside_a_grown_one_is_named()
+    public void A_member_of_another_cluster_is_also_detected_after_the_cluster_has_grown()
     {
         EtcdTopology grown = Cluster with { Members = [.. Cluster.Members, new EtcdMember("infra3", "10.0.0.9")] };
 
         IReadOnlyList<string> texts = Explain(grown, Founded, Founded, Founded, "a");
 
         Assert.Equal(["", "", ""], texts.Take(3));
-        Assert.Contains("infra3 runs in cluster a", texts[3], StringComparison.Ordinal);
+        Wording.Approve(texts[3]);
     }
 
     [Fact]
-    public void Clusters_none_of_which_is_the_topologys_are_told_and_no_data_is_called_worthless()
+    public void Several_foreign_clusters_are_reported_without_advice_to_discard_data()
     {
         IReadOnlyList<string> texts = Explain(Cluster, "a", "a", "b");
 
-        Assert.All(texts, text => Assert.Contains("Find out which cluster has the data", text, StringComparison.Ordinal));
-        Assert.Contains("infra2 runs in cluster b, but infra0 runs in a, infra1 runs in a, and the topology expects cluster " + Founded, texts[2], StringComparison.Ordinal);
+        Wording.Approve(texts);
+        Wording.Approve(texts[2]);
     }
 
     [Fact]
-    public void A_whole_cluster_of_other_founders_is_told_with_both_reasons()
+    public void A_cluster_bootstrapped_from_other_members_is_reported_with_both_possible_reasons()
     {
         IReadOnlyList<string> texts = Explain(Cluster, "a", null, "a");
 
-        Assert.StartsWith($"infra0 runs in cluster a, but the topology expects cluster {Founded}", texts[0], StringComparison.Ordinal);
-        Assert.Contains("normal if members were removed or moved", texts[0], StringComparison.Ordinal);
+        Wording.Approve(texts[0]);
         Assert.Equal("", texts[1]);
     }
 

@@ -98,43 +98,43 @@ public sealed class TopologyFileTests
     }
 
     [Theory]
-    [InlineData(Head + "dataDri: /x\n" + Members, "TopologyFileFieldUnknown", 4, 1, "Did you mean 'dataDir'?")]
-    [InlineData(Head + "members:\n- name: a\n  adress: 10.0.0.6\n", "TopologyFileFieldUnknown", 6, 3, "Did you mean 'address'?")]
-    [InlineData(Head + "members:\n- name: a\n  address: 10.0.0.6\n  serverCertSans: []\n", "TopologyFileFieldUnknown", 7, 3, "Did you mean 'serverCertSANs'?")]
-    [InlineData(Head + Members + "  bogus: 1\n", "TopologyFileFieldUnknown", 7, 3, "unknown field 'bogus' in member.")]
-    [InlineData(Head + "dataDir: /a\ndataDir: /b\n" + Members, "TopologyFileFieldDuplicate", 5, 1, "'dataDir'")]
-    [InlineData(Head + "members:\n- name: a\n", "TopologyFileFieldMissing", 5, 3, "'address'")]
-    [InlineData("apiVersion: etcdha/v1\nkind: EtcdTopology\n" + Members, "TopologyFileFieldMissing", 1, 1, "'kubernetesVersion'")]
-    [InlineData("apiVersion: etcdha/v2\nkind: EtcdTopology\n", "TopologyFileKindInvalid", 1, 1, "etcdha/v1")]
-    [InlineData("kind: EtcdTopology\n", "TopologyFileKindInvalid", 1, 1, "etcdha/v1")]
-    [InlineData(Head + "clientPort: \"2379\"\n" + Members, "TopologyFileTypeMismatch", 4, 13, "must be an integer, not the string '2379'")]
-    [InlineData(Head + "clientPort: 99999999999\n" + Members, "TopologyFileTypeMismatch", 4, 13, "99999999999")]
-    [InlineData(Head + "imageTag: 3.6\n" + Members, "TopologyFileTypeMismatch", 4, 11, "must be a string, not 3.6")]
-    [InlineData(Head + "imageTag:\n" + Members, "TopologyFileTypeMismatch", 4, 10, "an empty value")]
-    [InlineData(Head + "extraArgs:\n- name: a\n  value: []\n" + Members, "TopologyFileTypeMismatch", 6, 10, "must be a string, not a list")]
-    [InlineData(Head + "extraArgs: 5\n" + Members, "TopologyFileTypeMismatch", 4, 12, "must be a list, not 5")]
-    [InlineData(Head + "serverCertSANs: a\n" + Members, "TopologyFileTypeMismatch", 4, 17, "must be a list of strings")]
-    [InlineData(Head + "members: infra0\n", "TopologyFileTypeMismatch", 4, 10, "must be a list")]
-    [InlineData(Head + "members:\n- infra0\n", "TopologyFileTypeMismatch", 5, 3, "must be a mapping of fields")]
-    [InlineData("- a\n", "TopologyFileTypeMismatch", 1, 1, "must be a mapping of fields")]
-    [InlineData(Head + "initialClusterToken: a\ninitialClusterTokenGenerated: yes\n" + Members, "TopologyFileTypeMismatch", 5, 31, "true or false")]
-    [InlineData(Head + "certificateValidityPeriod: 1y\n" + Members, "TopologyFileValueInvalid", 4, 28, "'1y'")]
-    [InlineData(Head + "encryptionAlgorithm: ED25519\n" + Members, "TopologyFileValueInvalid", 4, 22, "'ED25519'")]
-    [InlineData(Head + "ssh:\n  hostKeyPolicy: accept-new\n" + Members, "TopologyFileValueInvalid", 5, 18, "'accept-new'")]
-    [InlineData(Head + Members + "  ssh: \"a b\"\n", "TopologyFileValueInvalid", 7, 8, "'a b'")]
-    [InlineData(Head + "dataDir: [\n", "TopologyFileSyntaxInvalid", 5, 1, "not valid YAML")]
-    [InlineData(Head + "ssh:\n\tuser: ubuntu\n", "TopologyFileSyntaxInvalid", 5, 1, "tab as indentation")]
-    [InlineData(Head + "dataDir: &x /data\n" + Members, "TopologyFileSyntaxInvalid", 4, 10, "anchor")]
-    [InlineData(Head + "dataDir: !!str /data\n" + Members, "TopologyFileSyntaxInvalid", 4, 10, "tag")]
-    [InlineData(Head + Members + "---\na: b\n", "TopologyFileSyntaxInvalid", 7, 1, "second document")]
-    [InlineData("", "TopologyFileSyntaxInvalid", 1, 1, "empty")]
-    public void An_error_names_file_line_and_column(string yaml, string errorId, int line, int column, string contains)
+    [InlineData(Head + "dataDri: /x\n" + Members, "TopologyFileFieldUnknown", 4, 1)]
+    [InlineData(Head + "members:\n- name: a\n  adress: 10.0.0.6\n", "TopologyFileFieldUnknown", 6, 3)]
+    [InlineData(Head + "members:\n- name: a\n  address: 10.0.0.6\n  serverCertSans: []\n", "TopologyFileFieldUnknown", 7, 3)]
+    [InlineData(Head + Members + "  bogus: 1\n", "TopologyFileFieldUnknown", 7, 3)]
+    [InlineData(Head + "dataDir: /a\ndataDir: /b\n" + Members, "TopologyFileFieldDuplicate", 5, 1)]
+    [InlineData(Head + "members:\n- name: a\n", "TopologyFileFieldMissing", 5, 3)]
+    [InlineData("apiVersion: etcdha/v1\nkind: EtcdTopology\n" + Members, "TopologyFileFieldMissing", 1, 1)]
+    [InlineData("apiVersion: etcdha/v2\nkind: EtcdTopology\n", "TopologyFileKindInvalid", 1, 1)]
+    [InlineData("kind: EtcdTopology\n", "TopologyFileKindInvalid", 1, 1)]
+    [InlineData(Head + "clientPort: \"2379\"\n" + Members, "TopologyFileTypeMismatch", 4, 13)]
+    [InlineData(Head + "clientPort: 99999999999\n" + Members, "TopologyFileTypeMismatch", 4, 13)]
+    [InlineData(Head + "imageTag: 3.6\n" + Members, "TopologyFileTypeMismatch", 4, 11)]
+    [InlineData(Head + "imageTag:\n" + Members, "TopologyFileTypeMismatch", 4, 10)]
+    [InlineData(Head + "extraArgs:\n- name: a\n  value: []\n" + Members, "TopologyFileTypeMismatch", 6, 10)]
+    [InlineData(Head + "extraArgs: 5\n" + Members, "TopologyFileTypeMismatch", 4, 12)]
+    [InlineData(Head + "serverCertSANs: a\n" + Members, "TopologyFileTypeMismatch", 4, 17)]
+    [InlineData(Head + "members: infra0\n", "TopologyFileTypeMismatch", 4, 10)]
+    [InlineData(Head + "members:\n- infra0\n", "TopologyFileTypeMismatch", 5, 3)]
+    [InlineData("- a\n", "TopologyFileTypeMismatch", 1, 1)]
+    [InlineData(Head + "initialClusterToken: a\ninitialClusterTokenGenerated: yes\n" + Members, "TopologyFileTypeMismatch", 5, 31)]
+    [InlineData(Head + "certificateValidityPeriod: 1y\n" + Members, "TopologyFileValueInvalid", 4, 28)]
+    [InlineData(Head + "encryptionAlgorithm: ED25519\n" + Members, "TopologyFileValueInvalid", 4, 22)]
+    [InlineData(Head + "ssh:\n  hostKeyPolicy: accept-new\n" + Members, "TopologyFileValueInvalid", 5, 18)]
+    [InlineData(Head + Members + "  ssh: \"a b\"\n", "TopologyFileValueInvalid", 7, 8)]
+    [InlineData(Head + "dataDir: [\n", "TopologyFileSyntaxInvalid", 5, 1)]
+    [InlineData(Head + "ssh:\n\tuser: ubuntu\n", "TopologyFileSyntaxInvalid", 5, 1)]
+    [InlineData(Head + "dataDir: &x /data\n" + Members, "TopologyFileSyntaxInvalid", 4, 10)]
+    [InlineData(Head + "dataDir: !!str /data\n" + Members, "TopologyFileSyntaxInvalid", 4, 10)]
+    [InlineData(Head + Members + "---\na: b\n", "TopologyFileSyntaxInvalid", 7, 1)]
+    [InlineData("", "TopologyFileSyntaxInvalid", 1, 1)]
+    public void An_error_names_file_line_and_column(string yaml, string errorId, int line, int column)
     {
         EtcdTopologyException error = Assert.Throws<EtcdTopologyException>(() => TopologyFile.Read(yaml, "cluster.yaml"));
 
         Assert.Equal((errorId, line, column), (error.ErrorId, error.Line, error.Column));
         Assert.StartsWith($"cluster.yaml({line},{column}): ", error.Message, StringComparison.Ordinal);
-        Assert.Contains(contains, error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message);
         Assert.NotEmpty(error.RecommendedAction);
     }
 

@@ -44,11 +44,11 @@ public sealed class TopologyRulesTests
     [InlineData("infra0.", "infra0")]
     [InlineData("", "infra0")]
     [InlineData("10.0.0.7", "infra0")]
-    public void A_name_that_is_no_subdomain_is_refused_with_one_that_is(string name, string suggestion)
+    public void An_invalid_name_is_refused_with_a_valid_suggestion(string name, string suggestion)
     {
         EtcdTopologyException error = RefusedMember(new(name, "10.0.0.6"), "MemberNameInvalid");
 
-        Assert.Contains($"for example {suggestion}:", error.RecommendedAction, StringComparison.Ordinal);
+        Wording.Mentions(error.RecommendedAction, $" {suggestion}:");
         Assert.Equal(name, error.Subject);
     }
 
@@ -168,7 +168,7 @@ public sealed class TopologyRulesTests
     [Fact]
     public void A_minor_newer_than_any_known_is_like_the_newest_where_its_image_is_named()
     {
-        Assert.Contains(Accepted(t => t with { KubernetesVersion = "v1.99.0", ImageTag = "3.7.0-0" }), w => w.Contains("assumed to match Kubernetes 1.37", StringComparison.Ordinal));
+        Wording.Approve(Accepted(t => t with { KubernetesVersion = "v1.99.0", ImageTag = "3.7.0-0" }));
         EtcdTopology known = Samples.Page("v1.37.1") with { ImageTag = "3.7.0-0" };
         Assert.Equal(EtcdManifest.Write(known, known.Members[0]), EtcdManifest.Write(known with { KubernetesVersion = "v1.99.0" }, known.Members[0]));
     }
@@ -458,15 +458,13 @@ public sealed class TopologyRulesTests
         Refused(With(member with { MetricsPort = 2391 }), "ExtraArgConflict");
         Refused(t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("ETCD_LOG_LEVEL", "debug")] })(t) with { ExtraArgs = [new("log-level", "info")] }, "ExtraEnvShadowed");
         Refused(t => With(new("infra0", "10.0.0.6") { ExtraEnvs = [new("A", "1")] })(t) with { KubeadmApiVersion = "v1beta3" }, "KubeadmApiFieldUnsupported");
-        Assert.Equal(
-            ["infra0: heartbeat-interval=fast: etcd requires an integer of at least 1. Specify bytes or milliseconds without a unit.", "heartbeat-interval is not the same on all members. Different values can disrupt leader elections."],
-            Accepted(With(new("infra0", "10.0.0.6") { ExtraArgs = [new("heartbeat-interval", "fast")] })));
+        Wording.Approve(Accepted(With(new("infra0", "10.0.0.6") { ExtraArgs = [new("heartbeat-interval", "fast")] })));
     }
 
     [Theory]
     [InlineData("v1.31.14", "250", "100")]
     [InlineData("v1.32.13", "100", "250")]
-    public void B19_Of_an_argument_given_twice_the_value_without_effect_is_named(string version, string taken, string other)
+    public void B19_A_duplicate_argument_causes_a_warning_with_the_ignored_value(string version, string taken, string other)
     {
         EtcdTopology Twice(EtcdTopology topology) => topology with
         {
@@ -474,9 +472,9 @@ public sealed class TopologyRulesTests
             ExtraArgs = [new("heartbeat-interval", "250"), new("election-timeout", "5000"), new("heartbeat-interval", "100"), new("feature-gates", "A=true"), new("feature-gates", "B=true")],
         };
 
-        string warning = Assert.Single(Accepted(t => Twice(t) with { ImageTag = "3.6.8-0" }), w => w.Contains("more than once", StringComparison.Ordinal));
+        string warning = Assert.Single(Accepted(t => Twice(t) with { ImageTag = "3.6.8-0" }), w => w.Contains($"'{taken}'", StringComparison.Ordinal));
 
-        Assert.StartsWith($"heartbeat-interval is set more than once. etcd uses '{taken}'", warning, StringComparison.Ordinal);
+        Wording.Approve(warning);
         Assert.EndsWith($"Ignored: '{other}'.", warning, StringComparison.Ordinal);
         Assert.Equal($"--heartbeat-interval={taken}", EtcdPodSpec.Of(KubeadmEtcdConfig.Of(Twice(Samples.Page()), Samples.Page().Members[0])).Command.Last(a => a.Contains("heartbeat", StringComparison.Ordinal)));
     }
@@ -486,7 +484,8 @@ public sealed class TopologyRulesTests
     [InlineData(true, "election-timeout", "60000")]
     [InlineData(false, "heartbeat-interval", "200")]
     public void Timers_that_end_etcd_together_are_warned_of(bool isWarned, string name, string value)
-        => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] }).Any(w => w.Contains("at least 5 times", StringComparison.Ordinal)));
+        => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] })
+            .Any(w => w.Contains("election-timeout", StringComparison.Ordinal) && w.Contains("heartbeat-interval", StringComparison.Ordinal)));
 
     private static EtcdTopologyException Refused(Func<EtcdTopology, EtcdTopology> change, string errorId)
     {

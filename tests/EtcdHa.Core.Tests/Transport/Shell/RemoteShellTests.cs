@@ -107,7 +107,7 @@ public sealed class RemoteShellTests
 
     [Integration]
     [Fact]
-    public async Task A_failed_step_is_told_with_host_step_code_and_the_last_lines_without_control_characters()
+    public async Task A_failed_step_is_reported_with_host_step_code_and_the_last_lines_without_control_characters()
     {
         await using LocalShellTransport transport = new();
 
@@ -117,7 +117,7 @@ public sealed class RemoteShellTests
         EtcdHostException error = Assert.Throws<EtcdHostException>(output.ThrowIfFailed);
 
         Assert.Equal("RemoteCommandFailed", error.ErrorId);
-        Assert.Equal("infra0 failed to write /etc/x (exit code 28): line 4; line 5; line 6; line 7; [31mno space", error.Message);
+        Wording.Approve(error.Message);
     }
 
     [Integration]
@@ -204,7 +204,7 @@ public sealed class RemoteShellTests
             new RemoteScript("restart kubelet", "true") { Timeout = TimeSpan.FromMilliseconds(50) }, TestContext.Current.CancellationToken));
 
         Assert.Equal("RemoteCommandTimeout", error.ErrorId);
-        Assert.Equal("infra0 did not restart kubelet within 0.05 seconds.", error.Message);
+        Wording.Mentions(error.Message, "infra0", "restart kubelet", " 0.05 ");
     }
 
     [Theory]

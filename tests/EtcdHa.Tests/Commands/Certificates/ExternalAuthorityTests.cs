@@ -18,12 +18,12 @@ public sealed class ExternalAuthorityTests : CommandTest
     }
 
     [Fact]
-    public void A_request_that_is_not_right_is_an_error_and_made_anew_by_force()
+    public void An_invalid_request_is_an_error_and_is_recreated_by_force()
     {
         Run("$topology = " + Topology + "; $null = $topology | New-EtcdCertificateRequest");
         Folder.Write("etcd-staging/infra1/pki/etcd/peer.csr", "x");
         ErrorRecord error = Refusal("$null = $topology | New-EtcdCertificateRequest", "CertificateRequestsInvalid", "NewEtcdCertificateRequest");
-        Assert.Contains("etcd/peer.csr: no certificate request in PEM format", error.ErrorDetails.Message, StringComparison.Ordinal);
+        Wording.Approve(error.ErrorDetails.Message);
         Assert.Equal(EtcdChange.Updated, Assert.Single(All<EtcdCertificateRequest>("$topology | New-EtcdCertificateRequest -Reissue"), r => r.Status != EtcdChange.Unchanged).Status);
     }
 
@@ -48,14 +48,14 @@ public sealed class ExternalAuthorityTests : CommandTest
     }
 
     [Fact]
-    public void A_member_that_still_lacks_certificates_is_warned_of_and_what_was_taken_is_given()
+    public void Missing_certificates_cause_a_warning_and_imported_certificates_are_returned()
     {
         Sign();
         ScriptResult result = Run("$topology | Import-EtcdCertificate -StagingPath ./mine -Path ./signed/infra0*, ./signed/infra1-etcd-server.pem -WarningVariable warnings; $warnings");
         Assert.Equal("infra0", Assert.Single(result.Output.Select(o => o.BaseObject).OfType<EtcdCertificateSet>()).Member.Name);
         EtcdMemberCertificate certificate = Assert.Single(result.Output.Select(o => o.BaseObject).OfType<EtcdMemberCertificate>());
         Assert.Equal(("infra1", "etcd/server", EtcdChange.Created), (certificate.Member.Name, certificate.Name, certificate.Status));
-        Assert.Contains("infra1 still lacks certificates: etcd/peer, etcd/healthcheck-client, apiserver-etcd-client", One<string>("\"$warnings\""), StringComparison.Ordinal);
+        Wording.Approve(One<string>("\"$warnings\""));
     }
 
     [Fact]

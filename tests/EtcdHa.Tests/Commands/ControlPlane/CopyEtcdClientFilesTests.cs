@@ -15,7 +15,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run($"$topology | Copy-EtcdClientFiles {Hosts} -Member infra[12] -WhatIf").Output);
         Assert.Matches(@"\n +ubuntu@192\.0\.2\.10, \S*@192\.0\.2\.11:2222: ", Assert.Single(Session.Host.Lines));
-        Assert.All(Session.Host.Lines, line => Assert.Contains("the API server's client certificate of infra1", line, StringComparison.Ordinal));
+        Wording.Approve(Session.Host.Lines);
         Assert.Equal(before, Folder.Tree());
     }
 
@@ -23,12 +23,12 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
     public void Results_of_a_step_are_one_cluster_and_the_first_members_certificate_is_taken()
     {
         Run(Stage + "$topology | New-EtcdCertificateSet | Copy-EtcdClientFiles -ComputerName 192.0.2.10 -WhatIf");
-        Assert.Contains("certificate of infra0", Assert.Single(Session.Host.Lines), StringComparison.Ordinal);
+        Wording.Approve(Assert.Single(Session.Host.Lines));
     }
 
     [Theory]
     [InlineData(null, "StagingFileMissing", "apiserver-etcd-client.key")]
-    [InlineData("etcd/peer.key", "ClientFilesInvalid", "the key belongs to another certificate")]
+    [InlineData("etcd/peer.key", "ClientFilesInvalid", "apiserver-etcd-client.crt")]
     public void Files_that_would_not_work_are_refused_once_and_before_a_host_is_reached(string? key, string errorId, string named)
     {
         Run(Stage);
@@ -40,7 +40,8 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
         }
 
         ErrorRecord error = Refusal($"$topology | Copy-EtcdClientFiles {Hosts}", errorId, "CopyEtcdClientFiles");
-        Assert.Contains(named, error.ErrorDetails.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.ErrorDetails.Message, named);
+        Wording.Approve(error.ErrorDetails.Message);
     }
 
     [Theory]

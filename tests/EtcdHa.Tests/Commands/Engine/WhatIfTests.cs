@@ -86,7 +86,7 @@ public sealed class WhatIfTests : CommandTest
     }
 
     [Fact]
-    public void Removing_keys_asks_first_unless_told_not_to()
+    public void Removing_keys_asks_for_confirmation_by_default()
     {
         Run(Stage);
         Run("Remove-EtcdStaging ./etcd-staging -KeepCaKey -Confirm:$false");
@@ -94,7 +94,7 @@ public sealed class WhatIfTests : CommandTest
         Run("Remove-EtcdStaging ./etcd-staging");
         string question = Assert.Single(Session.Host.Questions);
         Assert.Contains(Folder["etcd-staging"], question, StringComparison.Ordinal);
-        Assert.Contains("including the CA key", question, StringComparison.Ordinal);
+        Wording.Approve(question);
         Assert.False(File.Exists(Folder["etcd-staging/pki/etcd/ca.key"]));
     }
 

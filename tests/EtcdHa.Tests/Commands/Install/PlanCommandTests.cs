@@ -117,7 +117,7 @@ public sealed class PlanCommandTests : CommandTest
 
         string shown = One<string>("$plan | Out-String -Width 200");
 
-        Assert.Contains("infra1 (ubuntu@192.0.2.7), etcd is running\n  ~ /etc/kubernetes/manifests/etcd.yaml (root:root 0600): content differs", shown.ReplaceLineEndings("\n"), StringComparison.Ordinal);
+        Wording.Approve(shown.ReplaceLineEndings("\n"));
         Assert.Contains(Plan().Summary, shown, StringComparison.Ordinal);
         Assert.Empty(Folder.Tree());
     }

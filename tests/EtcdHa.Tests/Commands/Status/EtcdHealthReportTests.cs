@@ -60,8 +60,8 @@ public sealed class EtcdHealthReportTests : CommandTest
     }
 
     [Fact]
-    public void V2_has_no_other_output_and_says_so() =>
-        Assert.Contains("cluster-health has no Json output", Assert.Single(Run("$rows | Format-EtcdHealth V2 -Output Json").Warnings), StringComparison.Ordinal);
+    public void V2_warns_that_it_has_no_other_output_format() =>
+        Wording.Approve(Assert.Single(Run("$rows | Format-EtcdHealth V2 -Output Json").Warnings));
 
     [Fact]
     public void Json_is_one_line_beside_the_error()

@@ -125,11 +125,11 @@ public sealed class ExportEtcdReportTests : CommandTest
     }
 
     [Fact]
-    public void One_report_is_of_one_cluster()
+    public void A_report_covers_only_one_cluster()
     {
         ErrorRecord error = Refusal(
             "$topology, (New-EtcdMember other 192.0.2.9 | New-EtcdTopology -WarningAction Ignore) | Export-EtcdReport -Path ./report.html", "SingleClusterRequired", "ExportEtcdReport");
-        Assert.Contains("only one cluster", error.ErrorDetails.Message, StringComparison.Ordinal);
+        Wording.Approve(error.ErrorDetails.Message);
         Assert.Empty(Directory.EnumerateFiles(Folder.Path));
     }
 

@@ -41,7 +41,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
 
         ScriptResult result = Run(Look);
 
-        Assert.Equal([$"Passphrase of {_key}: ", $"Wrong passphrase. Passphrase of {_key}: "], Session.Host.SecretQuestions);
+        Wording.Approve(Session.Host.SecretQuestions.Select(question => question.Replace(_key, "<key>", StringComparison.Ordinal)));
         Assert.Equal(3, result.Verbose.Count(line => line.Contains($"logged in with {_key} (ssh-ed25519 SHA256:", StringComparison.Ordinal)));
         AssertNoSecret(result, "wr0ngphrase");
     }

@@ -96,7 +96,7 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         ScriptResult result = _session.Run("$plan | Invoke-EtcdPlan");
 
         Assert.StartsWith("PlanOutdated,", Assert.Single(result.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Contains("infra1 (ubuntu@10.0.0.7): /etc/kubernetes/manifests/etcd.yaml was absent, but is now root:root", result.Errors[0].ToString(), StringComparison.Ordinal);
+        Assert.Matches(@"infra1 \(ubuntu@10\.0\.0\.7\): /etc/kubernetes/manifests/etcd\.yaml .*absent.* root:root", result.Errors[0].ToString());
         Assert.Equal(before, Fingerprints(hosts));
         Assert.False(Directory.Exists(_session.Get<string>("staging")[0]));
     }

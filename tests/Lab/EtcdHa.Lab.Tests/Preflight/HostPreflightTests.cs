@@ -73,7 +73,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     {
         using IDisposable readOnly = Host.Plant(
             "mkdir -p /etc/kubernetes/pki; mount --bind /etc/kubernetes/pki /etc/kubernetes/pki; mount -o remount,bind,ro /etc/kubernetes/pki", "umount /etc/kubernetes/pki; rm -r /etc/kubernetes");
-        Assert.Equal("root cannot write to /etc/kubernetes/pki: Read-only file system", OnlyError(EtcdHostCheckKind.WritablePath).Finding);
+        Assert.Matches(" /etc/kubernetes/pki: Read-only file system$", OnlyError(EtcdHostCheckKind.WritablePath).Finding);
     }
 
     [LabFact]

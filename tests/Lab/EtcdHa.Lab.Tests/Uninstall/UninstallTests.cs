@@ -59,7 +59,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
 
         ScriptResult refused = _session.Run("$files | Install-EtcdStaticPod");
         Assert.StartsWith("DataDirectoryStale,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Contains("/var/lib/etcd holds the data of member ", refused.Errors[0].ToString(), StringComparison.Ordinal);
+        Assert.Contains("/var/lib/etcd ", refused.Errors[0].ToString(), StringComparison.Ordinal);
         Assert.StartsWith(
             "DataDirectoryNotAdoptable,",
             Assert.Single(_session.Run("$files | Install-EtcdStaticPod -Member infra1 -StaleData Adopt").Errors).FullyQualifiedErrorId,

@@ -26,32 +26,33 @@ public sealed class SshConfigReaderTests
         Assert.Equal(value, Read(text).First(keyword)?.Text);
 
     [Theory]
-    [InlineData("Port 0", ":1: the argument '0' of Port must be a number from 1 to 65535")]
+    [InlineData("Port 0", ":1:")]
     [InlineData("\nPort 65536", ":2:")]
-    [InlineData("Port 22 23", ":1: the keyword Port has more than one argument")]
+    [InlineData("Port 22 23", ":1:")]
     [InlineData("Host other\nPort x", ":2:")]
-    [InlineData("User", ":1: the keyword User has no argument")]
+    [InlineData("User", ":1:")]
     [InlineData("User \"\"", ":1:")]
     [InlineData("User # comment", ":1:")]
-    [InlineData("User \"me", ":1: a quotation mark is not closed")]
+    [InlineData("User \"me", ":1:")]
     [InlineData("= me", ":1:")]
     [InlineData("ConnectTimeout 1x", ":1:")]
     [InlineData("ConnectTimeout 99999999999999999999", ":1:")]
     [InlineData("StrictHostKeyChecking perhaps", ":1:")]
     [InlineData("IdentitiesOnly maybe", ":1:")]
     [InlineData("Host \"\"", ":1:")]
-    [InlineData("Match host", ":1: the Match criterion 'host' has no argument")]
-    [InlineData("Match colour red", ":1: 'colour' is not a Match criterion")]
+    [InlineData("Match host", ":1:")]
+    [InlineData("Match colour red", ":1:")]
     [InlineData("Match all host a", ":1:")]
     [InlineData("Include \"\"", ":1:")]
     [InlineData("HostName %p", ":1:")]
-    [InlineData("Include config", ":1: Include is nested more than 16 levels")]
-    public void A_line_that_is_wrong_is_refused_with_its_place(string text, string message)
+    [InlineData("Include config", ":1:")]
+    public void An_invalid_line_is_refused_with_its_position(string text, string line)
     {
         EtcdSshConfigException error = Assert.Throws<EtcdSshConfigException>(() => Read(text).HostName);
 
         Assert.Equal("SshConfigInvalid", error.ErrorId);
-        Assert.Contains(Main + message, error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, Main + line);
+        Wording.Approve(error.Message.Replace(Main, "<config>", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -63,7 +64,7 @@ public sealed class SshConfigReaderTests
         EtcdSshConfigException error = Assert.Throws<EtcdSshConfigException>(() => Read($"User me\nMatch {criteria}\n User ignored\n SendEnv LANG\n Port 2222"));
 
         Assert.Equal("SshConfigMatchUnsupported", error.ErrorId);
-        Assert.Contains($"{Main}:2 depends on '{name}'", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, $"{Main}:2 ", $"'{name}'");
         Assert.Contains($"Port at {Main}:5", error.Message, StringComparison.Ordinal);
     }
 
@@ -90,8 +91,8 @@ public sealed class SshConfigReaderTests
         Assert.Equal("SshConfigInvalid", Assert.Throws<EtcdSshConfigException>(() => Read("Include config config")).ErrorId);
 
     [Fact]
-    public void What_means_nothing_here_is_named_where_it_applies() =>
-        Assert.Equal([Main + ":1: sendenv is not used", Main + ":5: invented is not used"], Read("SendEnv LANG\nHost other\n Compression yes\nHost *\n Invented 1").Notices);
+    public void Unused_keywords_are_reported_where_they_apply() =>
+        Wording.Approve(Read("SendEnv LANG\nHost other\n Compression yes\nHost *\n Invented 1").Notices.Select(notice => notice.Replace(Main, "<config>", StringComparison.Ordinal)));
 
     [Fact]
     public void No_text_makes_the_reader_throw_anything_but_its_own_error()

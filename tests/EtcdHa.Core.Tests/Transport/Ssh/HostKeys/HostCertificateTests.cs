@@ -67,19 +67,19 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
     [InlineData("@cert-authority *.example.com,etcd-? %ca", "-h -n other,etcd-*", null)]
     [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V always:20260601120001Z", null)]
     [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V 20260601120000Z:forever", null)]
-    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V always:20260601120000Z", "the certificate expired at 2026-06-01 12:00:00Z")]
-    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V 20260601120001Z:forever", "the certificate is not valid before 2026-06-01 12:00:01Z")]
-    [InlineData("@cert-authority * %ca", "-h -n etcd-1,b", "the certificate is for etcd-1, b, not for etcd-0")]
-    [InlineData("@cert-authority * %ca", "-h -n ETCD-0", "the certificate is for ETCD-0, not for etcd-0")]
-    [InlineData("@cert-authority * %ca", "-h", "the certificate lists no host names")]
-    [InlineData("@cert-authority * %ca", "-n etcd-0", "the certificate is a user certificate, not a host certificate")]
-    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -O critical:odd=1", "the certificate has the critical option 'odd', which is not allowed in a host certificate")]
-    [InlineData("@cert-authority other %ca", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
-    [InlineData("etcd-0 %ca", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
-    [InlineData("@cert-authority * %key", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
-    [InlineData("@cert-authority * %ca\n@revoked * %ca", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
-    [InlineData("@cert-authority * %ca\n@revoked * %key", "-h -n etcd-0", "known_hosts does not trust the CA ssh-ed25519 %fp for [etcd-0]:2222")]
-    public void A_certificate_counts_or_says_why_not(string known, string arguments, string? problem)
+    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V always:20260601120000Z", "2026-06-01 12:00:00Z")]
+    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -V 20260601120001Z:forever", "2026-06-01 12:00:01Z")]
+    [InlineData("@cert-authority * %ca", "-h -n etcd-1,b", "etcd-1, b")]
+    [InlineData("@cert-authority * %ca", "-h -n ETCD-0", "ETCD-0")]
+    [InlineData("@cert-authority * %ca", "-h", "")]
+    [InlineData("@cert-authority * %ca", "-n etcd-0", "")]
+    [InlineData("@cert-authority * %ca", "-h -n etcd-0 -O critical:odd=1", "'odd'")]
+    [InlineData("@cert-authority other %ca", "-h -n etcd-0", "ssh-ed25519 %fp")]
+    [InlineData("etcd-0 %ca", "-h -n etcd-0", "ssh-ed25519 %fp")]
+    [InlineData("@cert-authority * %key", "-h -n etcd-0", "ssh-ed25519 %fp")]
+    [InlineData("@cert-authority * %ca\n@revoked * %ca", "-h -n etcd-0", "ssh-ed25519 %fp")]
+    [InlineData("@cert-authority * %ca\n@revoked * %key", "-h -n etcd-0", "ssh-ed25519 %fp")]
+    public void A_certificate_is_accepted_or_rejected_with_the_reason(string known, string arguments, string? valueInProblem)
     {
         TestSshd sshd = fixture.Sshd;
         SshCertificate certificate = Read(sshd.Certify("host_ed25519", "ca", arguments.Split(' ')));
@@ -89,12 +89,14 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
 
         check.IsAcceptable(certificate);
 
-        Assert.Equal(problem?.Replace("%fp", certificate.Ca.Fingerprint, StringComparison.Ordinal), check.Problem);
+        Assert.Equal(valueInProblem is null, check.Problem is null);
+        Wording.Mentions(check.Problem ?? "", (valueInProblem ?? "").Replace("%fp", certificate.Ca.Fingerprint, StringComparison.Ordinal));
+        Wording.Approve(check.Problem);
         Assert.Equal(text.Contains("@revoked", StringComparison.Ordinal) ? HostKeyStatus.Revoked : check.Ca.Status, check.Ca.Status);
     }
 
     [Fact]
-    public void A_CA_that_signs_with_SHA1_does_not_count()
+    public void A_CA_that_signs_with_SHA1_is_rejected()
     {
         TestSshd sshd = fixture.Sshd;
         sshd.CreateKey("rsa-ca", "rsa");
@@ -103,7 +105,7 @@ public sealed class HostCertificateTests(SshdFixture fixture) : IClassFixture<Ss
 
         check.IsAcceptable(certificate);
 
-        Assert.Equal("the certificate is signed with ssh-rsa, which is not accepted", check.Problem);
+        Wording.Approve(check.Problem);
     }
 
     [Fact]

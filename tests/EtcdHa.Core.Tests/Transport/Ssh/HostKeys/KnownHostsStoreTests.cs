@@ -97,7 +97,7 @@ public sealed class KnownHostsStoreTests : IDisposable
 
     [Integration]
     [Fact]
-    public void A_file_without_end_or_too_long_is_refused_and_one_long_line_is_not()
+    public void An_endless_or_oversized_file_is_refused_and_one_long_line_is_accepted()
     {
         ResolvedSshTarget target = new("etcd-0", 22, "me", [], [Known], EtcdHostKeyPolicy.Strict, null, TimeSpan.FromSeconds(1));
         File.WriteAllText(Known, "# " + new string('x', 5 << 20) + $"\netcd-0 {Right}\n");
@@ -107,7 +107,7 @@ public sealed class KnownHostsStoreTests : IDisposable
         File.AppendAllText(Known, new string('\n', KnownHostsStore.MaximumLength));
         EtcdSshHostKeyException error = Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target));
         Assert.Equal("SshKnownHostsUnreadable", error.ErrorId);
-        Assert.Contains("larger than 16 MiB", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "16 MiB");
         Assert.SkipUnless(OperatingSystem.IsLinux(), "/dev/zero is Unix's");
         Assert.Equal("SshKnownHostsUnreadable", Assert.Throws<EtcdSshHostKeyException>(() => KnownHostsStore.Load(target with { KnownHostsFiles = ["/dev/zero"] })).ErrorId);
     }
@@ -124,7 +124,7 @@ public sealed class KnownHostsStoreTests : IDisposable
     }
 
     [Fact]
-    public void Revoked_keys_are_read_also_for_a_pinned_host_and_a_list_that_is_none_is_an_error()
+    public void Revoked_keys_are_also_read_for_a_pinned_host_and_an_invalid_list_is_an_error()
     {
         string list = Path.Combine(_folder.FullName, "revoked");
         ResolvedSshTarget target = new("etcd-0", 22, "me", [], [Known], EtcdHostKeyPolicy.Pinned, Right.Fingerprint, TimeSpan.FromSeconds(1)) { RevokedHostKeysFiles = [list] };
@@ -133,7 +133,7 @@ public sealed class KnownHostsStoreTests : IDisposable
 
         Assert.Contains("Could not find", Unusable(), StringComparison.Ordinal);
         File.WriteAllText(list, $"etcd-0 {Right}\n");
-        Assert.Contains("line 1 is not a public key", Unusable(), StringComparison.Ordinal);
+        Wording.Approve(Unusable());
         File.WriteAllText(list, "SSHKRL\n\0\0\0\0\u0001");
         Assert.Contains("KRL", Unusable(), StringComparison.Ordinal);
         File.WriteAllText(list, $"# stolen\n{Right} etcd-0\n");

@@ -114,12 +114,12 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
     }
 
     [Theory]
-    [InlineData("-h -n 127.0.0.1", "@cert-authority * %ca", EtcdSshHostKeyStatus.Known, null)]
-    [InlineData("-h -n 127.0.0.1", "@cert-authority * %user", EtcdSshHostKeyStatus.Unknown, "does not trust the CA")]
-    [InlineData("-h -n etcd-0", "@cert-authority * %ca", EtcdSshHostKeyStatus.Invalid, "the certificate is for etcd-0")]
-    [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca", EtcdSshHostKeyStatus.Invalid, "the certificate expired")]
-    [InlineData("-h -n 127.0.0.1", "@revoked * %ca", EtcdSshHostKeyStatus.Revoked, "does not trust the CA")]
-    public async Task A_certificate_is_shown_with_its_CA_hosts_dates_and_whether_it_counts(string arguments, string known, EtcdSshHostKeyStatus status, string? problem)
+    [InlineData("-h -n 127.0.0.1", "@cert-authority * %ca", EtcdSshHostKeyStatus.Known)]
+    [InlineData("-h -n 127.0.0.1", "@cert-authority * %user", EtcdSshHostKeyStatus.Unknown)]
+    [InlineData("-h -n etcd-0", "@cert-authority * %ca", EtcdSshHostKeyStatus.Invalid)]
+    [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca", EtcdSshHostKeyStatus.Invalid)]
+    [InlineData("-h -n 127.0.0.1", "@revoked * %ca", EtcdSshHostKeyStatus.Revoked)]
+    public async Task A_certificate_is_shown_with_its_CA_hosts_dates_and_status(string arguments, string known, EtcdSshHostKeyStatus status)
     {
         await using TestSshd sshd = await TestSshd.StartAsync(one => ["HostCertificate " + one.Certify("host_ed25519", "ca", arguments.Split(' '))]);
         string path = sshd.KnownHosts(known.Replace("%ca", sshd.PublicKey("ca"), StringComparison.Ordinal).Replace("%user", sshd.PublicKey("user"), StringComparison.Ordinal));
@@ -129,8 +129,8 @@ public sealed class SshHostKeyScannerTests(SshdFixture fixture) : IClassFixture<
         Assert.Equal(["ssh-ed25519", "ecdsa-sha2-nistp256", "ssh-rsa", "ssh-ed25519-cert-v01@openssh.com"], keys.Select(key => key.Type));
         EtcdSshHostKey certificate = keys[3];
         Assert.Equal(status, certificate.Status);
-        Assert.Equal(problem is null, certificate.Problem is null);
-        Assert.Contains(problem ?? "", certificate.Problem ?? "", StringComparison.Ordinal);
+        Assert.Equal(status == EtcdSshHostKeyStatus.Known, certificate.Problem is null);
+        Wording.Approve(certificate.Problem, Wording.Time);
         Assert.Equal(keys[0].Fingerprint, certificate.Fingerprint);
         Assert.Equal(TestSshd.Run("/usr/bin/ssh-keygen", "-lf", sshd.PathOf("ca.pub")).Split(' ')[1], certificate.CaFingerprint);
         Assert.Equal(arguments.Split(' ')[2], Assert.Single(certificate.Principals!));

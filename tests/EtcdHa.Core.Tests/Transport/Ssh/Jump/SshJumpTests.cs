@@ -82,19 +82,19 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
 
         EtcdSshException error = await Refused(Through(hop, Host), "SshJumpForwardingRefused");
 
-        Assert.StartsWith($"The jump host {hop.Target()} refused to forward the connection to 127.0.0.1:{Host.Port}: ", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, $"{hop.Target()} ", $"127.0.0.1:{Host.Port}: ");
         Assert.Contains("AllowTcpForwarding", error.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal($"127.0.0.1:{Host.Port}", error.Subject);
     }
 
     [Fact]
-    public async Task A_host_the_jump_host_does_not_reach_is_told_from_one_the_workstation_does_not_reach()
+    public async Task A_host_unreachable_from_the_jump_host_is_distinguished_from_one_unreachable_from_the_workstation()
     {
         ResolvedSshTarget closed = Through(First, Host) with { Port = 1 };
         ResolvedSshTarget unknown = closed with { HostName = "no-such-host.invalid" };
         ResolvedSshTarget noHop = closed with { JumpHosts = [First.Target() with { Port = 1 }] };
 
-        Assert.StartsWith($"127.0.0.1:1 cannot be reached from {First.Target()}: ", (await Refused(closed, "SshUnreachableFromJumpHost")).Message, StringComparison.Ordinal);
+        Wording.Mentions((await Refused(closed, "SshUnreachableFromJumpHost")).Message, "127.0.0.1:1 ", $"{First.Target()}: ");
         Assert.StartsWith("no-such-host.invalid:1 ", (await Refused(unknown, "SshUnreachableFromJumpHost")).Message, StringComparison.Ordinal);
         Assert.Contains("127.0.0.1:1 ", (await Refused(noHop, "SshHostUnreachable")).Message, StringComparison.Ordinal);
     }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using EtcdHa.Core.Transport.Shell;
 using EtcdHa.Core.Transport.Ssh.SshNet;
 using EtcdHa.Core.Transport.Ssh.Target;
@@ -13,6 +14,9 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private SshNetConnector Connector => new(null, null, _log.Log);
+
+    /// <summary>The log entry of the latest login, without the negotiated algorithms, which depend on the version of sshd.</summary>
+    private string LastLogin => _log.Text.Split('\n').Last(line => line.StartsWith("VERBOSE", StringComparison.Ordinal)).Split("; ")[0];
 
     [Theory]
     [InlineData("ed25519")]
@@ -31,9 +35,9 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         File.Delete(key);
 
         await using ISshTransport any = await Connector.ConnectAsync(sshd.With() with { IdentityAgent = agent.Socket }, Token);
-        Assert.Contains($"logged in with the agent's key {Path.GetFileName(key)} (", _log.Text, StringComparison.Ordinal);
+        ApproveLogin(sshd);
         await using ISshTransport named = await Connector.ConnectAsync(sshd.With(key) with { IdentityAgent = agent.Socket, IdentitiesOnly = true }, Token);
-        Assert.Contains($"logged in with {key}, in the agent (", _log.Text, StringComparison.Ordinal);
+        ApproveLogin(sshd);
         await using ISshTransport publicFile = await Connector.ConnectAsync(sshd.With(key + ".pub") with { IdentityAgent = agent.Socket, IdentitiesOnly = true }, Token);
     }
 
@@ -50,11 +54,11 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         await using ISshTransport transport = await new SshNetConnector(null, prompt, _log.Log).ConnectAsync(sshd.With(key) with { IdentityAgent = agent.Socket }, Token);
 
         Assert.Empty(prompt.Questions);
-        Assert.Contains("in the agent", _log.Text, StringComparison.Ordinal);
+        ApproveLogin(sshd);
     }
 
     [Fact]
-    public async Task IdentitiesOnly_keeps_the_agents_other_keys_back_and_too_many_keys_are_told()
+    public async Task IdentitiesOnly_withholds_the_other_agent_keys_and_too_many_keys_are_reported()
     {
         await using TestSshd sshd = await TestSshd.StartAsync("MaxAuthTries 3");
         using TestAgent agent = new();
@@ -110,7 +114,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         await using ISshTransport transport = await Connector.ConnectAsync(target, Token);
         EtcdSshAuthenticationException error = await Refused(target with { IdentityFiles = [] }, "SshAgentUnavailable");
 
-        Assert.Contains("the agent refused", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message, UserOf(sshd));
     }
 
     [Theory]
@@ -127,19 +131,19 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         File.Copy(certificate, named);
 
         await using ISshTransport beside = await Connector.ConnectAsync(sshd.With(key), Token);
-        Assert.Contains($"logged in with {certificate}, a certificate for {sshd.UserName} (", _log.Text, StringComparison.Ordinal);
+        ApproveLogin(sshd);
 
         File.Delete(certificate);
         await Refused(sshd.With(key), "SshAuthenticationFailed");
         await using ISshTransport byName = await Connector.ConnectAsync(sshd.With(key) with { CertificateFiles = [named] }, Token);
-        Assert.Contains($"logged in with {named}", _log.Text, StringComparison.Ordinal);
+        Wording.Mentions(LastLogin, named);
 
         File.Copy(named, certificate);
         agent.Add(null, key);
         File.Delete(key);
         File.Delete(certificate);
         await using ISshTransport held = await Connector.ConnectAsync(sshd.With() with { IdentityAgent = agent.Socket }, Token);
-        Assert.Contains("logged in with the agent's certificate", _log.Text, StringComparison.Ordinal);
+        ApproveLogin(sshd);
         await using ISshTransport file = await Connector.ConnectAsync(
             sshd.With() with { IdentityAgent = agent.Socket, CertificateFiles = [named], IdentitiesOnly = true }, Token);
     }
@@ -157,16 +161,19 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         string alone = Certified(sshd, "alone");
 
         EtcdSshAuthenticationException error = await Refused(sshd.With(expired), "SshAuthenticationFailed");
-        Assert.Contains($"The certificate '{expired}-cert.pub' has expired. It was valid from 2020-01-01", error.Message, StringComparison.Ordinal);
-        Assert.Contains("is not valid yet: it is valid from 2090-01-0", (await Refused(sshd.With(early), "SshAuthenticationFailed")).Message, StringComparison.Ordinal);
-        Assert.Contains("is a host certificate", (await Refused(sshd.With(hosts), "SshAuthenticationFailed")).Message, StringComparison.Ordinal);
-        Assert.Contains("is not an OpenSSH certificate", (await Refused(sshd.With(damaged), "SshAuthenticationFailed")).Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, $"{expired}-cert.pub", "2020-01-01");
+        Wording.Approve(error.Message, UserOf(sshd), Wording.Time);
+        error = await Refused(sshd.With(early), "SshAuthenticationFailed");
+        Wording.Mentions(error.Message, "2090-01-0");
+        Wording.Approve(error.Message, UserOf(sshd), Wording.Time);
+        Wording.Approve((await Refused(sshd.With(hosts), "SshAuthenticationFailed")).Message, UserOf(sshd));
+        Wording.Approve((await Refused(sshd.With(damaged), "SshAuthenticationFailed")).Message, UserOf(sshd));
         await Refused(sshd.With() with { CertificateFiles = [alone + "-cert.pub"] }, "SshCertificateKeyNotFound");
         Assert.DoesNotContain("CERT", sshd.Log, StringComparison.Ordinal);
 
         string stranger = Certified(sshd, "stranger-cert", "-n", "somebody-else");
         error = await Refused(sshd.With(stranger), "SshAuthenticationFailed");
-        Assert.Contains("a certificate for somebody-else", error.Message, StringComparison.Ordinal);
+        Assert.Contains("somebody-else", error.Message, StringComparison.Ordinal);
         Assert.Contains(TestKeys.Fingerprint(stranger + ".pub"), error.Message, StringComparison.Ordinal);
 
         string Certified(TestSshd server, string name, params string[] options)
@@ -190,7 +197,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         ResolvedSshTarget target = needsKey ? sshd.Target() : sshd.With(stranger);
 
         await using ISshTransport transport = await Connector.ConnectAsync(target with { Password = TestKeys.Secret("pässw0rd") }, Token);
-        Assert.Contains($"logged in with the password ({method})", _log.Text, StringComparison.Ordinal);
+        ApproveLogin(sshd);
         Assert.DoesNotContain("pässw0rd", _log.Text, StringComparison.Ordinal);
         Assert.Equal(0, sshd.LogCount("Failed " + method));
 
@@ -214,11 +221,11 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
 
         await using ISshTransport transport = await Connector.ConnectAsync(sshd.With(tries == 3 ? keys : keys[2..]), Token);
 
-        Assert.Contains("logged in with " + keys[2], _log.Text, StringComparison.Ordinal);
+        Wording.Mentions(LastLogin, keys[2]);
     }
 
     [Fact]
-    public async Task A_host_that_knows_weak_algorithms_only_is_refused_with_both_lists_and_reached_when_they_are_allowed_with_a_warning()
+    public async Task A_host_with_only_weak_algorithms_is_refused_unless_they_are_allowed_which_causes_a_warning()
     {
         await using TestSshd sshd = await TestSshd.StartAsync(
             "KexAlgorithms diffie-hellman-group14-sha1", "Ciphers aes128-cbc", "MACs hmac-sha1", "HostKeyAlgorithms ssh-rsa", "PubkeyAcceptedAlgorithms ssh-rsa");
@@ -233,9 +240,8 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         Assert.Contains("AllowWeakAlgorithms", error.RecommendedAction, StringComparison.Ordinal);
 
         await using ISshTransport transport = await Connector.ConnectAsync(target with { AllowWeakAlgorithms = true }, Token);
-        Assert.Contains(
-            "WARNING " + target + ": the connection uses weak algorithms: key exchange diffie-hellman-group14-sha1, host key ssh-rsa, cipher aes128-cbc, MAC hmac-sha1",
-            _log.Text, StringComparison.Ordinal);
+        string warning = Assert.Single(_log.Text.Split('\n'), line => line.StartsWith($"WARNING {target}: ", StringComparison.Ordinal));
+        Wording.Mentions(warning, "diffie-hellman-group14-sha1", "ssh-rsa", "aes128-cbc", "hmac-sha1");
     }
 
     [Fact]
@@ -252,13 +258,13 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task B26_a_host_that_asks_for_neither_key_nor_password_is_logged_in_to_without(bool hasKey)
+    public async Task B26_login_succeeds_without_credentials_if_the_host_requires_none(bool hasKey)
     {
         await using TestSshd sshd = await TestSshd.StartWithPasswordAsync("", "PasswordAuthentication yes", "PermitEmptyPasswords yes");
 
         await using ISshTransport transport = await Connector.ConnectAsync(hasKey ? sshd.Target() : sshd.With(), Token);
 
-        Assert.Contains("logged in without a key or password", _log.Text, StringComparison.Ordinal);
+        ApproveLogin(sshd);
         Assert.Equal(0, sshd.Logins);
     }
 
@@ -270,7 +276,7 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         EtcdSshAuthenticationException error = await Refused(sshd.With(), "SshIdentityNotFound");
         await using ISshTransport transport = await Connector.ConnectAsync(sshd.Target(), Token);
 
-        Assert.EndsWith("The host offers: publickey.", error.Message, StringComparison.Ordinal);
+        Assert.EndsWith(": publickey.", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("Failed none", sshd.Log, StringComparison.Ordinal);
     }
 
@@ -307,4 +313,8 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         Assert.Equal(errorId, error.ErrorId);
         return error;
     }
+
+    private static string UserOf(TestSshd sshd) => $@"\b{Regex.Escape(sshd.UserName)}\b";
+
+    private void ApproveLogin(TestSshd sshd) => Wording.Approve(LastLogin, UserOf(sshd), "[0-9a-f]{32}");
 }

@@ -74,16 +74,16 @@ public sealed class SshAgentTests
     }
 
     [Theory]
-    [InlineData(new byte[0], "empty")]
-    [InlineData(new byte[] { 5 }, "refused")]
-    [InlineData(new byte[] { 6 }, "not a valid ssh-agent message")]
-    [InlineData(new byte[] { 12 }, "more than")]
-    [InlineData(new byte[] { 12, 255, 255, 255, 255 }, "more than")]
-    [InlineData(new byte[] { 12, 0, 0, 8, 1 }, "more than")]
-    [InlineData(new byte[] { 12, 0, 0, 8, 0 }, "truncated")]
-    [InlineData(new byte[] { 12, 0, 0, 0, 1, 255, 255, 255, 255 }, "truncated")]
-    public void An_answer_that_is_none_says_how(byte[] answer, string says) =>
-        Assert.Contains(says, Assert.Throws<FormatException>(() => SshAgentMessages.Identities(answer)).Message, StringComparison.Ordinal);
+    [InlineData(new byte[0])]
+    [InlineData(new byte[] { 5 })]
+    [InlineData(new byte[] { 6 })]
+    [InlineData(new byte[] { 12 })]
+    [InlineData(new byte[] { 12, 255, 255, 255, 255 })]
+    [InlineData(new byte[] { 12, 0, 0, 8, 1 })]
+    [InlineData(new byte[] { 12, 0, 0, 8, 0 })]
+    [InlineData(new byte[] { 12, 0, 0, 0, 1, 255, 255, 255, 255 })]
+    public void An_invalid_response_is_refused_with_the_reason(byte[] answer) =>
+        Wording.Approve(Assert.Throws<FormatException>(() => SshAgentMessages.Identities(answer)).Message);
 
     [Fact]
     public void A_signature_of_another_algorithm_is_refused()
@@ -142,14 +142,14 @@ public sealed class SshAgentTests
         EtcdSshAuthenticationException error = await Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => new SshAgent(agent.Socket).ListAsync(Token));
 
         // Not that it was cut short, which would be told after as much was asked for.
-        Assert.Contains("not a valid ssh-agent message", error.Message, StringComparison.Ordinal);
+        Wording.Approve(error.Message, @"(?<=')[^']*etcdha-[^']*");
     }
 
     [Integration]
     [Theory]
     [InlineData(null)]
     [InlineData(new byte[] { 0, 0, 0 })]
-    public async Task An_agent_that_falls_silent_is_not_waited_for_longer_than_its_time(byte[]? start)
+    public async Task An_agent_that_stops_responding_times_out(byte[]? start)
     {
         using FakeAgent agent = new(_ => start);
         SshAgent client = new(agent.Socket, TimeSpan.FromMilliseconds(200));
@@ -159,7 +159,7 @@ public sealed class SshAgentTests
         Assert.Equal("SshAgentUnavailable", error.ErrorId);
         if (start is null)
         {
-            Assert.Contains("did not respond within 0.2 seconds", error.Message, StringComparison.Ordinal);
+            Wording.Mentions(error.Message, " 0.2 ");
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new SshAgent(agent.Socket, HangGuard.Never).ListAsync(stop.Token).Guarded());
         }
     }

@@ -40,7 +40,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
             sshd.Target() with { IdentityFiles = [stranger, locked] }, "SshAuthenticationFailed");
 
         Assert.Contains(stranger, error.Message, StringComparison.Ordinal);
-        Assert.Contains("The host offers: publickey.", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, ": publickey.");
         Assert.Contains("passphrase", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("correct horse", error.ToString(), StringComparison.Ordinal);
     }

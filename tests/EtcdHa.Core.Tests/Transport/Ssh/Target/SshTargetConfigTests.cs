@@ -61,21 +61,22 @@ public sealed class SshTargetConfigTests
     }
 
     [Theory]
-    [InlineData("ProxyCommand nc %h", "SshConfigUnsupported", "ProxyCommand at /home/me/.ssh/config:1")]
-    [InlineData("KnownHostsCommand /usr/bin/sss_ssh_knownhosts %H", "SshConfigUnsupported", "KnownHostsCommand at /home/me/.ssh/config:1")]
-    [InlineData("RevokedHostKeys revoked", "SshConfigInvalid", "the path 'revoked' is neither absolute nor under ~")]
+    [InlineData("ProxyCommand nc %h", "SshConfigUnsupported", "/home/me/.ssh/config:1")]
+    [InlineData("KnownHostsCommand /usr/bin/sss_ssh_knownhosts %H", "SshConfigUnsupported", "/home/me/.ssh/config:1")]
+    [InlineData("RevokedHostKeys revoked", "SshConfigInvalid", "'revoked'")]
     [InlineData("IdentityFile relative", "SshConfigInvalid", "/home/me/.ssh/config:1")]
     [InlineData("IdentityFile ~/%x", "SshConfigInvalid", "/home/me/.ssh/config:1")]
-    [InlineData("IdentityFile ${NOT_SET}/id", "SshConfigInvalid", "'NOT_SET', which is not set")]
+    [InlineData("IdentityFile ${NOT_SET}/id", "SshConfigInvalid", "'NOT_SET'")]
     [InlineData("IdentityAgent ${HOME", "SshConfigInvalid", "/home/me/.ssh/config:1")]
     [InlineData("IdentityAgent relative", "SshConfigInvalid", "/home/me/.ssh/config:1")]
     [InlineData("ProxyJump a,", "SshConfigInvalid", "/home/me/.ssh/config:1")]
-    public void What_cannot_be_followed_is_refused_with_its_place(string text, string errorId, string message)
+    public void An_unsupported_or_invalid_setting_is_refused_with_its_position(string text, string errorId, string value)
     {
         EtcdSshConfigException error = Assert.Throws<EtcdSshConfigException>(() => Resolve(text, new EtcdSshTarget("etcd0")));
 
         Assert.Equal(errorId, error.ErrorId);
-        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, value);
+        Wording.Approve(error.Message.Replace('\\', '/'));
     }
 
     [Theory]

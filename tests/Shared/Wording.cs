@@ -1,0 +1,124 @@
+using System.Collections;
+using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+using Xunit.v3;
+
+namespace EtcdHa.Testing;
+
+/// <summary>Keeps the module's English out of the tests. Approved texts are in <c>tests/&lt;project&gt;/Approved/&lt;class&gt;.txt</c>.
+/// After an intended change, run the tests with ETCDHA_APPROVE=1 and review the diff.</summary>
+internal static partial class Wording
+{
+    /// <summary>Matches a timestamp. Pass it to <c>Approve</c> when the text contains a time from the real clock.</summary>
+    public const string Time = @"\d{4}-\d\d-\d\d[ T]\d\d:\d\d(:\d\d)?";
+
+    private const string Indent = "    ";
+
+    private static readonly string Folder = Path.Combine(
+        typeof(Wording).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "RepositoryRoot").Value!,
+        "tests",
+        typeof(Wording).Assembly.GetName().Name!,
+        "Approved");
+
+    private static readonly Regex TemporaryPath = new(Regex.Escape(Path.GetTempPath()) + @"etcdha-[\w.-]*\w(?<rest>[\w.\\/-]*)");
+    private static readonly Lock Gate = new();
+    private static readonly Dictionary<string, SortedDictionary<string, string>> Files = [];
+    private static readonly ConditionalWeakTable<IXunitTest, StrongBox<int>> Calls = [];
+
+    public static bool IsApproving => Environment.GetEnvironmentVariable("ETCDHA_APPROVE") == "1";
+
+    /// <summary>Asserts that a message contains each of the values: names, paths, numbers, flags or cmdlet names.</summary>
+    public static void Mentions(string? text, params string[] values)
+        => Assert.All(values, value => Assert.Contains(value, text, StringComparison.Ordinal));
+
+    /// <summary>Compares a list of texts with one approved entry. The order and the number of texts count.</summary>
+    public static void Approve(IEnumerable<string?> texts, params string[] varying)
+        => Approve(string.Join('\n', texts.Select(text => "- " + (text ?? "<null>"))), varying);
+
+    /// <summary>Compares a text with the entry for the current test method, theory arguments and call number. Temporary folders, ephemeral ports,
+    /// SSH fingerprints, GUIDs and matches of the regular expressions in <paramref name="varying"/> are replaced by placeholders first.</summary>
+    public static void Approve(string? text, params string[] varying)
+    {
+        var test = (IXunitTest)TestContext.Current.Test!;
+        Type type = test.TestCase.TestClass.Class;
+        string path = Path.Combine(Folder, type.Name + ".txt");
+        string name = test.TestMethod.MethodName + (test.TestMethodArguments.Length == 0 ? "" : $"({string.Join(", ", test.TestMethodArguments.Select(Format))})");
+        string actual = Scrub(text ?? "<null>", varying);
+        lock (Gate)
+        {
+            int call = ++Calls.GetOrCreateValue(test).Value;
+            string key = call == 1 ? name : $"{name} #{call:00}";
+            if (!Files.TryGetValue(path, out SortedDictionary<string, string>? entries))
+            {
+                Files[path] = entries = Read(path);
+            }
+
+            if (IsApproving)
+            {
+                // Drop the entries of deleted methods, and of calls that this test may no longer make.
+                HashSet<string> methods = [.. type.GetMethods().Select(method => method.Name)];
+                entries.Keys.Where(old => !methods.Contains(old.Split('(', ' ')[0]) || (call == 1 && old.StartsWith(name + " #", StringComparison.Ordinal)))
+                    .ToList().ForEach(old => entries.Remove(old));
+                entries[key] = actual;
+                Directory.CreateDirectory(Folder);
+                File.WriteAllText(path, string.Join('\n', entries.Select(entry => $"{entry.Key}\n{entry.Value}")));
+            }
+
+            string approved = entries.GetValueOrDefault(key, Indent + "<no entry>\n");
+            if (approved != actual)
+            {
+                Assert.Fail($"The text differs from '{key}' in {path}.\nApproved:\n{approved}Actual:\n{actual}If the change is intended, run the test with ETCDHA_APPROVE=1 and review the diff.");
+            }
+        }
+    }
+
+    private static SortedDictionary<string, string> Read(string path)
+    {
+        SortedDictionary<string, string> entries = new(StringComparer.Ordinal);
+        string key = "";
+        foreach (string line in File.Exists(path) ? File.ReadAllLines(path) : [])
+        {
+            if (line.StartsWith(Indent, StringComparison.Ordinal))
+            {
+                entries[key] += line + "\n";
+            }
+            else if (line.Length > 0)
+            {
+                entries.Add(key = line, "");
+            }
+        }
+
+        return entries;
+    }
+
+    private static string Scrub(string text, string[] varying)
+    {
+        text = varying.Aggregate(text, (result, pattern) => Regex.Replace(result, pattern, "<varies>"));
+        text = TemporaryPath.Replace(text, match => "<temp>" + match.Groups["rest"].Value.Replace('\\', '/'));
+        text = Fingerprint().Replace(EphemeralPort().Replace(text, "<port>"), "<fingerprint>");
+        text = RandomId().Replace(text, "<id>");
+
+        // Editors remove white space at the end of a line, so a marker protects it.
+        return string.Concat(text.Split(["\r\n", "\n"], StringSplitOptions.None)
+            .Select(line => Indent + line + (line.Length == 0 || char.IsWhiteSpace(line[^1]) ? "<end>\n" : "\n")));
+    }
+
+    private static string Format(object? argument) => argument switch
+    {
+        null => "null",
+        string text => $"\"{Regex.Replace(text, @"[\p{Cc}\\]", match => Regex.Escape(match.Value))}\"",
+        IEnumerable items => $"[{string.Join(", ", items.Cast<object?>().Select(Format))}]",
+        _ => Convert.ToString(argument, CultureInfo.InvariantCulture)!,
+    };
+
+    [GeneratedRegex(@"(?<=(127(\.\d+){3}|localhost)\]?:)\d{5}\b")]
+    private static partial Regex EphemeralPort();
+
+    [GeneratedRegex("SHA256:[A-Za-z0-9+/]{43}")]
+    private static partial Regex Fingerprint();
+
+    [GeneratedRegex("(?<![0-9a-f])[0-9a-f]{32}(?![0-9a-f])")]
+    private static partial Regex RandomId();
+}
