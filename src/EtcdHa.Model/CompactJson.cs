@@ -6,12 +6,14 @@ using System.Security;
 
 namespace EtcdHa;
 
-/// <summary>The values that ConvertTo-Json writes for a record. A topology or a member that a result refers to is written as its name.
-/// Enums and durations are written as text. Nested records are complete, regardless of -Depth.</summary>
+/// <summary>
+/// Provides the values that ConvertTo-Json writes for EtcdHa's output objects, which are C# records. A property that holds a topology or a
+/// member is written as just the name. Enums and durations are written as text. Nested records are written in full, regardless of -Depth.
+/// </summary>
 internal static class CompactJson
 {
-    // Nested records are converted to Newtonsoft's JObject, because ConvertTo-Json does not apply its depth limit inside a JObject.
-    // PowerShell ships that type, so it is looked up at run time.
+    // Nested records are converted to Newtonsoft's JObject, because ConvertTo-Json does not apply its depth limit inside a JObject. The
+    // JObject type is looked up at run time, because its assembly is part of PowerShell.
     private static readonly MethodInfo? ToJObject =
         Type.GetType("Newtonsoft.Json.Linq.JObject, Newtonsoft.Json")?.GetMethod("FromObject", [typeof(object)]);
 

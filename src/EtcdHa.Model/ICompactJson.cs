@@ -27,8 +27,8 @@ internal interface ICompactJson : IDynamicInterfaceCastable
     RuntimeTypeHandle IDynamicInterfaceCastable.GetInterfaceImplementation(RuntimeTypeHandle interfaceType)
         => typeof(IJsonDictionary).TypeHandle;
 
-    // A record poses as IDictionary and as ICollection, from which IDictionary inherits Count. It must not pose as IEnumerable, because
-    // PowerShell tests every pipeline object for that interface.
+    // The interfaces that a record pretends to implement for ConvertTo-Json: IDictionary, and ICollection for its Count property.
+    // IEnumerable is deliberately left out, because PowerShell tests every pipeline object for that interface.
     private static bool IsDictionary(RuntimeTypeHandle type)
         => type.Equals(typeof(IDictionary).TypeHandle) || type.Equals(typeof(ICollection).TypeHandle);
 

@@ -23,10 +23,15 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// The identity and log of the cmdlet execution that makes the changes, as recorded in the hosts' locks and journals.
+    /// The identity and the log of the running cmdlet. The identity is written to the lock and the journal of each host that the cmdlet
+    /// changes.
     /// </summary>
     /// <exception cref="InvalidOperationException">The context is for an operation that only reads.</exception>
-    public HostRun Run { get => field ?? throw new InvalidOperationException("This operation may not change a host."); init; }
+    public HostRun Run
+    {
+        get => field ?? throw new InvalidOperationException("This operation is read-only and must not change a host.");
+        init;
+    }
 
     /// <summary>SSH access to hosts other than the members' hosts.</summary>
     public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }

@@ -23,8 +23,8 @@ internal sealed class ClusterGuard(
     int throttleLimit,
     TimeProvider clock) : IHostGuard
 {
-    // The hosts are inspected again when a command locks them, unless the previous inspection is more recent than this. A command that is
-    // this fast cannot have waited at a confirmation prompt.
+    // How long an inspection of the hosts stays valid. When a command locks the hosts, an older inspection is repeated, because the hosts
+    // may have changed while the command waited at a confirmation prompt.
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
@@ -38,8 +38,8 @@ internal sealed class ClusterGuard(
     public ChangeRequest Request => request;
 
     /// <summary>
-    /// The topology that the command should use. If the given topology has no cluster ID but the cluster exists, the ID from the hosts is
-    /// filled in.
+    /// The topology that the command should use. If the operator's topology has no cluster ID but the cluster already exists, this topology
+    /// includes the cluster ID that was found on the hosts.
     /// </summary>
     public EtcdTopology Topology
         => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
@@ -132,8 +132,8 @@ internal sealed class ClusterGuard(
             0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
             async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
 
-        // Take the cluster ID and the initial-cluster-token from the staging folder if the given topology lacks them. That happens with
-        // Restore-EtcdCluster, which does not load them because it generates a new token.
+        // If the given topology has no cluster ID or initial-cluster-token, take them from the staging folder. Restore-EtcdCluster passes
+        // such a topology, because a restore generates a new token.
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         EtcdTopology known = topology with
         {
@@ -204,9 +204,9 @@ internal sealed class ClusterGuard(
         }
     }
 
-    // Finds live members that are missing from the topology, which means that the topology is outdated. Without a quorum, the member list
-    // must be read from the hosts' files. Each address there that the topology lacks is contacted, because it may instead be a lost host
-    // that the operator has already replaced.
+    // Finds running members that are missing from the topology; any such member means that the topology is outdated. The cluster has no
+    // quorum here, so the member list comes from files on the hosts. Those files may still list a lost host that the operator has replaced.
+    // A member is therefore reported only if its host responds.
     private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
@@ -230,8 +230,8 @@ internal sealed class ClusterGuard(
             await using EtcdClusterClient health = newHealth();
             try
             {
-                // Give this unlisted member the name of the topology's first member. The health check uses the member name to find a client
-                // certificate in the staging folder.
+                // This member is not in the topology, so the staging folder has no client certificate under its name. Query it under the
+                // name of the topology's first member, so that the health check uses that member's client certificate.
                 EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
                 return (await health.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
             }

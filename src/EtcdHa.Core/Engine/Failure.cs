@@ -27,6 +27,6 @@ internal sealed class ProcedureFailedException(EtcdOperation operation, IReadOnl
 
     public IReadOnlyList<Failure> Failures => failures;
 
-    /// <summary>The first error.</summary>
+    /// <summary>The first error that occurred, which is treated as the cause of the failure.</summary>
     public Failure Cause => failures[0];
 }

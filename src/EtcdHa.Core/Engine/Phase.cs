@@ -12,14 +12,14 @@ internal delegate Task PhaseStep(CancellationToken cancellationToken);
 internal sealed record Phase(string Id, string Description)
 {
     /// <summary>
-    /// The checks that do not depend on earlier phases. <see cref="Runner"/> runs these checks for all phases before the first change. The
-    /// checks must change nothing, because -WhatIf runs them too.
+    /// The checks that must pass before the operation changes anything. <see cref="Runner"/> runs the checks of all phases up front, so a
+    /// check must not depend on the work of an earlier phase. A check must also change nothing, because it runs with -WhatIf too.
     /// </summary>
     public IReadOnlyList<PhaseStep> Preconditions { get; init; } = [];
 
     /// <summary>
-    /// The changes that <see cref="Apply"/> may make. <see cref="Runner"/> plans twice and compares the two lists, so an entry must not
-    /// contain a time or a random value.
+    /// Descriptions of the changes that <see cref="Apply"/> may make. A description must not contain a time or a random value, because
+    /// <see cref="Runner"/> computes the plan twice and requires the same descriptions both times.
     /// </summary>
     public IReadOnlyList<EtcdPhaseChange> Pending { get; init; } = [];
 
@@ -47,24 +47,25 @@ internal sealed record Phase(string Id, string Description)
     public bool ContinuesWithoutFailedHosts { get; init; }
 
     /// <summary>
-    /// Whether <see cref="Verify"/> runs even if the whole plan has no changes. The step then runs without a confirmation or a lock, and
-    /// also with -WhatIf.
+    /// Whether the <see cref="Verify"/> check runs even if the plan has no changes. In that case, the check runs without a confirmation
+    /// prompt or a lock, and also runs with -WhatIf.
     /// </summary>
     public bool IsAlwaysVerified { get; init; }
 
     /// <summary>
-    /// Whether the phase has a pending change or a verification. A phase that has neither is left out of the plan, and its preconditions
-    /// are not checked.
+    /// Whether this phase of the operation has a change to make or a result to verify. A phase that has neither is left out of the plan,
+    /// and its preconditions are not checked.
     /// </summary>
     public bool IsNeeded => Pending.Count > 0 || Verify is not null;
 
-    /// <summary>Returns this phase if the condition is true; otherwise an empty phase, which the plan leaves out.</summary>
+    /// <summary>Makes a phase of an operation conditional. If the condition is false, returns a phase without changes or checks, which is
+    /// left out of the plan.</summary>
     public Phase When(bool condition) => condition ? this : new(Id, Description);
 
     public override string ToString() => $"{Id}: {Description}";
 }
 
-/// <summary>Builds the entries of <see cref="Phase.Pending"/>.</summary>
+/// <summary>Creates the descriptions of planned changes, each with a target and an action, for <see cref="Phase.Pending"/>.</summary>
 internal static class Change
 {
     public static EtcdPhaseChange[] On(IEnumerable<EtcdMember> members, params string[] actions)
@@ -75,7 +76,7 @@ internal static class Change
     public static EtcdPhaseChange[] OnHosts(IEnumerable<string> hosts, params string[] actions)
         => [.. hosts.SelectMany(_ => actions, (host, action) => new EtcdPhaseChange(host, action))];
 
-    /// <summary>Lists changes that are made through etcd's API.</summary>
+    /// <summary>Creates the descriptions of planned changes that are made through etcd's API instead of on a host.</summary>
     public static EtcdPhaseChange[] OnCluster(params string[] actions) => OnHosts(["cluster"], actions);
 
     public static EtcdPhaseChange[] OnWorkstation(params string[] actions) => OnHosts(["workstation"], actions);

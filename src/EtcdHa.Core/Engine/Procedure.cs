@@ -13,12 +13,15 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public string? Details { get; init; }
 
     /// <summary>
-    /// The errors of hosts that are excluded from the plan. The phases run on the remaining hosts, and these errors are reported at the
-    /// end.
+    /// The errors of the hosts that were excluded from the plan. The plan runs on the remaining hosts, and these errors are reported
+    /// afterwards.
     /// </summary>
     public IReadOnlyList<Failure> LeftOut { get; init; } = [];
 
-    /// <summary>Takes the hosts' locks. If null, the runner locks all reachable member hosts, which must be a majority.</summary>
+    /// <summary>
+    /// A custom action that locks the hosts before the plan runs. If null, all reachable member hosts are locked, and they must be a
+    /// majority of the members.
+    /// </summary>
     public PhaseStep? Lock { get; init; }
 
     /// <summary>
@@ -32,7 +35,7 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
 
-    /// <summary>The phases that verify the cluster even if the plan has no changes.</summary>
+    /// <summary>The parts of the plan whose verification runs even if the plan changes nothing.</summary>
     public IReadOnlyList<Phase> AlwaysVerified => [.. Phases.Where(phase => phase.IsAlwaysVerified)];
 }
 
@@ -52,8 +55,8 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
     public virtual bool WritesStagingFolder => true;
 
     /// <summary>
-    /// Returns a last object to add to <see cref="EtcdOperation.Details"/>, or null. <see cref="Runner"/> calls this method at the end,
-    /// even after a failure.
+    /// Returns an optional result object that is appended to <see cref="EtcdOperation.Details"/>; null for none. This method is called when
+    /// the operation ends, even if it failed.
     /// </summary>
     public virtual object? FinalDetail(EtcdRunOutcome outcome) => null;
 
@@ -74,8 +77,8 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
     protected virtual ValueTask CloseAsync() => ValueTask.CompletedTask;
 }
 
-/// <summary>A procedure whose phases are a pure function of an observed state.</summary>
-/// <typeparam name="TState">An immutable record of what was observed.</typeparam>
+/// <summary>A cluster operation that first observes the cluster, and then derives its plan only from the observed state.</summary>
+/// <typeparam name="TState">An immutable record of the observed cluster state.</typeparam>
 internal abstract class Procedure<TState>(ClusterContext context) : Procedure(context)
 {
     public sealed override async Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)

@@ -32,8 +32,8 @@ internal record RunEvents
     public Action<object> Detail { get; init; } = _ => { };
 
     /// <summary>
-    /// Asks the operator whether a running cluster may be disrupted. Used by cmdlets that do not ask for confirmation of their whole plan.
-    /// The argument describes the disruption.
+    /// Asks the operator to confirm a change to hosts on which etcd is running. Used by cmdlets that do not ask for confirmation of their
+    /// whole plan. The callback's argument is the text that describes the change.
     /// </summary>
     public Func<string, Task<bool>> ConfirmDisruption { get; init; } = _ => Task.FromResult(true);
 

@@ -16,7 +16,8 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
     private RunIdentity Identity => hostRun.Identity;
 
     /// <summary>Locks the staging folder, then the hosts, and records in the journal that the command has started.</summary>
-    /// <param name="isRequired">False to continue without lock and journal if the staging folder is missing or not writable.</param>
+    /// <param name="isRequired">Whether the staging folder is required. If false and the folder is missing or not writable, the command
+    /// continues without the folder's lock and journal.</param>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>, <c>HostLocked</c>: nothing was changed.</exception>
     public async Task BeginAsync(string stagingPath, bool isRequired, PhaseStep lockHosts, CancellationToken cancellationToken)
     {
@@ -27,13 +28,14 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
         }
         catch (EtcdStagingException e) when (!isRequired)
         {
-            hostRun.Log.Warning($"This run is recorded only on the hosts, not in the staging folder. {e.Message}");
+            hostRun.Log.Warning($"This command is recorded only in the hosts' journals, not in the staging folder. {e.Message}");
         }
 
         if (_lock is { IsExclusive: false })
         {
             hostRun.Log.Warning(
-                $"The file system of {stagingPath} does not support file locks. Concurrent runs on this staging folder are not detected.");
+                $"The file system of {stagingPath} does not support file locks. "
+                + "EtcdHa cannot detect other commands that use this staging folder at the same time.");
         }
 
         try

@@ -49,11 +49,12 @@ internal sealed class Runner
         });
     }
 
-    /// <param name="create">Creates the procedure, with a context whose events go to the runner.</param>
+    /// <summary>Plans a procedure, asks the user to confirm the plan, and runs it.</summary>
+    /// <param name="create">Creates the procedure from a context that reports its events to this runner.</param>
     /// <param name="confirm">Receives the text of the plan, and returns false to cancel the procedure. It is not called if there is nothing
     /// to change.</param>
-    /// <returns>Null if the plan was not confirmed, as with -WhatIf.</returns>
-    /// <exception cref="ProcedureFailedException">The run was refused, a phase failed, or a host was left out.</exception>
+    /// <returns>The result of the procedure; null if the plan was not confirmed, as with -WhatIf.</returns>
+    /// <exception cref="ProcedureFailedException">A precondition was not met, a part of the plan failed, or a host was skipped.</exception>
     public static async Task<EtcdOperation?> RunAsync(
         ClusterContext context, Func<ClusterContext, Procedure> create, Func<string, Task<bool>> confirm,
         CancellationToken cancellationToken)

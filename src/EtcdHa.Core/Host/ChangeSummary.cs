@@ -4,8 +4,8 @@ namespace EtcdHa.Core.Host;
 internal static class ChangeSummary
 {
     /// <summary>
-    /// Returns Updated if any step replaced something, else Created if any step created something, else the first other change, such as
-    /// Restarted.
+    /// Summarizes the changes of several steps as one value. Updated takes precedence, then Created, then any other change, such as
+    /// Restarted. Returns Unchanged if no step changed anything.
     /// </summary>
     public static EtcdChange Of(IEnumerable<EtcdStepResult> steps)
     {

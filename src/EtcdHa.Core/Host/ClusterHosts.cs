@@ -18,7 +18,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     private readonly ConcurrentDictionary<HostKey, EtcdMember> _redirects = new();
     private HostRun? _run;
 
-    /// <summary>The <see cref="IHostGuard"/> whose safety checks the command has passed; null for a command that only reads.</summary>
+    /// <summary>The safety checks that protect the hosts while a command changes them; null for a read-only command.</summary>
     public IHostGuard? Guard { get; set; }
 
     public ResolvedSshTarget TargetOf(EtcdMember member) => resolve(member);
@@ -26,7 +26,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     public string NameOf(EtcdMember member) => resolve(member).ToString();
 
     /// <summary>
-    /// Allows the given cmdlet execution to change the hosts from now on. The first change to a host acquires that host's lock.
+    /// Allows the running cmdlet to change the hosts from now on. Each host is locked when the cmdlet first changes that host.
     /// </summary>
     public void Begin(HostRun run)
     {
@@ -40,6 +40,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     /// <summary>Marks the current cmdlet execution as failed, so that the hosts' journals record the failure.</summary>
     public void Fail() => _run?.HasFailed = true;
 
+    /// <summary>Returns the SSH session to a member's host, and connects if necessary.</summary>
     /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     public async Task<HostSession> OpenAsync(EtcdMember member, CancellationToken cancellationToken)
     {
@@ -143,8 +144,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>
-    /// Handles a change of a member's name, address or SSH target. Afterwards, requests for either the old or the new member share one SSH
-    /// connection. That connection uses the new values, because the old ones may no longer work.
+    /// Switches a member's SSH connection after the member's name, address or SSH target has changed. From then on,
+    /// <paramref name="before"/> and <paramref name="after"/> share one connection. That connection uses the SSH settings of
+    /// <paramref name="after"/>, because the old address may no longer work.
     /// </summary>
     public async Task RedirectAsync(EtcdMember before, EtcdMember after)
     {
@@ -181,7 +183,8 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    // Connections are keyed by more than the member name, because a member that moves to a replacement host has two hosts during the move.
+    // Identifies one SSH connection. The member name alone is not enough: while a member moves to a replacement host, both its old host and
+    // its new host have a connection.
     private sealed record HostKey(string Name, string Address, string? SshTarget)
     {
         public static HostKey Of(EtcdMember member) => new(member.Name, member.Address, member.SshTarget?.ToString());

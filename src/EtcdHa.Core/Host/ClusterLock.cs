@@ -2,9 +2,9 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Locks a cluster by locking all of its hosts or none. The locks are on the hosts because workstations share nothing else. Every command
-/// locks the topology's first host first, so that lock decides between two simultaneous commands. A command never waits for a lock, so
-/// there is no deadlock.
+/// Locks a cluster by locking either all of its hosts or none. The locks are stored on the hosts, so that commands from different
+/// workstations see them. Every command starts with the topology's first host. If two commands start at the same time, the command that
+/// locks that host wins. A command never waits for a lock, so there is no deadlock.
 /// </summary>
 internal static class ClusterLock
 {

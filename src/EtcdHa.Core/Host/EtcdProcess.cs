@@ -38,8 +38,9 @@ internal sealed record EtcdProcess(
 
         """;
 
-    // The script avoids pgrep and ss, which a minimal host may lack, and starts few programs, because starting them takes most of the time.
-    // A process that exits during the scan is skipped. From configuration files, only the identity settings and the quota leave the host.
+    // The shell code that lists the etcd processes on a host. It avoids pgrep and ss, which a minimal host may lack. For speed, it starts
+    // as few programs as possible. A process that exits during the scan is skipped. From an etcd configuration file, it prints only the
+    // settings that identify the member, and the database quota.
     private static string Function
         => PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + ShellScript.Load("etcd-processes.sh");
 

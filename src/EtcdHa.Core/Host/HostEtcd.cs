@@ -37,13 +37,13 @@ internal sealed record HostEtcd(
 
     public bool MayRun => Own.Count > 0 || Manifest is not null;
 
-    /// <summary>Whether the host has no etcd process, no manifest and no data, so that no member can start there.</summary>
+    /// <summary>Whether the host has no etcd process, no etcd manifest and no etcd data.</summary>
     public bool IsEmpty => !MayRun && Data.Owner == EtcdDataOwner.None;
 
     /// <summary>The contents of the manifest's volumes.</summary>
     public ManifestVolumes Volumes { get; init; } = ManifestVolumes.None;
 
-    /// <summary>The file system for the member's data that is not mounted; null when none is missing.</summary>
+    /// <summary>A file system that should hold the member's data but is not mounted; null if there is no such file system.</summary>
     public MissingMount? MissingMount { get; init; }
 
     /// <summary>The kubeconfig of a kubelet that belongs to a Kubernetes cluster; null when the kubelet has none.</summary>

@@ -12,7 +12,7 @@ internal sealed class HostLink(ISshConnector connector, ResolvedSshTarget target
     private ISshTransport? _transport;
     private RemoteShell? _shell;
 
-    public RemoteShell Shell => _shell ?? throw new InvalidOperationException("The link has not been connected.");
+    public RemoteShell Shell => _shell ?? throw new InvalidOperationException("The SSH connection to the host has not been opened.");
 
     /// <summary>
     /// Connects, and stops any scripts that the previous connection left running. Concurrent callers share one new connection.

@@ -4,15 +4,17 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>A read-only query to a host. Any number of queries run in one round trip, and a shared dependency runs only once.</summary>
-/// <param name="Script">A script that prints lines for a <see cref="RemoteAnswer"/>. It may depend only on
-/// <see cref="StatScript.Identity"/>.</param>
+/// <summary>
+/// A read-only query to a host. Several queries can run in one SSH round trip. A query that several others depend on runs only once.
+/// </summary>
+/// <param name="Script">A shell script that prints lines for a <see cref="RemoteAnswer"/>. The script may rely on
+/// <see cref="StatScript.Identity"/>, but on no other script.</param>
 internal record HostQuery(string Script)
 {
     /// <summary>The separator line that precedes the output of each script.</summary>
     public const string Part = "part|";
 
-    /// <summary>The paths and units to inspect. The results are in <see cref="HostAnswer.State"/>.</summary>
+    /// <summary>The paths and systemd units to inspect on the host. The results are in <see cref="HostAnswer.State"/>.</summary>
     public IReadOnlyList<HostStep> Steps { get; init; } = [];
 
     /// <summary>The other queries whose results are needed to parse this query's result.</summary>
@@ -27,7 +29,7 @@ internal record HostQuery(string Script)
             .Select(s => $"echo '{Part}'\n(\n{s.TrimEnd('\n')}\n){(mayFail ? " || :" : "")}\n"));
 }
 
-/// <summary>A query with a typed result.</summary>
+/// <summary>A read-only script to run on a host, with the function that parses the script's output into a value.</summary>
 internal sealed record HostQuery<T>(string Script, Func<HostAnswer, T> Read) : HostQuery(Script);
 
 /// <summary>A host's response to one round trip of queries.</summary>
@@ -37,8 +39,8 @@ internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(S
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Merges an earlier response from the host into a copy of this response. From the earlier response, it takes the state of paths and
-    /// systemd units, and the output of the given scripts.
+    /// Returns a copy of this response that also contains data from an earlier response of the same host. The added data is the state of
+    /// paths and systemd units, and the output of the given scripts.
     /// </summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
     {
@@ -50,6 +52,7 @@ internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(S
         Text = Text + string.Concat(scripts.Select(known.Parts.GetValueOrDefault)),
     };
 
-    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
+    /// <summary>Parses the result of one query from the host's response.</summary>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the response cannot be parsed.</exception>
     public T Of<T>(HostQuery<T> query) => query.Read(this);
 }

@@ -26,7 +26,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     /// <summary>The SSH target, <c>user@host[:port]</c>.</summary>
     public string HostName { get; } = target.ToString();
 
-    /// <summary>The time since the connection was requested.</summary>
+    /// <summary>The time since this session started to connect to the host.</summary>
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_startedAt);
 
     private HostLock Lock => _lock
@@ -52,7 +52,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     }
 
     /// <summary>
-    /// Allows the given cmdlet execution to change the host. A second call with the same argument keeps the existing lock.
+    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this session. Calling the method again for the same
+    /// cmdlet keeps the existing host lock.
     /// </summary>
     public void Begin(HostRun run)
     {
@@ -70,10 +71,10 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     public async Task<T> QueryAsync<T>(HostQuery<T> query, CancellationToken cancellationToken)
         => (await QueryAsync([query], cancellationToken)).Of(query);
 
-    /// <summary>Runs all queries in one round trip.</summary>
-    /// <param name="mayFail">See <see cref="HostQuery.Join"/>.</param>
-    /// <param name="known">An earlier response that is still valid. Its results are reused; if it covers all queries, the host is not
-    /// contacted.</param>
+    /// <summary>Runs several queries on the host in one SSH round trip.</summary>
+    /// <param name="mayFail">Whether the remaining queries continue if one fails.</param>
+    /// <param name="known">An earlier response from the host that is still valid. Its results are reused. If it covers all queries, the
+    /// host is not contacted.</param>
     /// <exception cref="EtcdSudoException">The queries need root, and sudo refused.</exception>
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public async Task<HostAnswer> QueryAsync(
@@ -133,8 +134,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     public Task ReleaseLockAsync() => _lock?.ReleaseAsync() ?? Task.CompletedTask;
 
     /// <summary>
-    /// Warns about an earlier, interrupted command that the last query found on the host, and removes its temporary files. Call this method
-    /// if the current command has nothing to change on the host.
+    /// If the last query showed that an earlier EtcdHa command was interrupted on this host, writes a warning and removes that command's
+    /// temporary files. Call this method if the current command has nothing to change on the host.
     /// </summary>
     public Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
         => _lock is not null && _openRun is { Length: > 0 }
@@ -181,8 +182,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         _lock?.RecordChangeCounter(answer);
         _openRun = answer.Value("open");
 
-        // Save each script's output for later queries only if the output is certain to be complete. That requires that a failing script
-        // fails the whole query, and that the output has exactly one part per script.
+        // Cache each script's output for later queries, but only if the output is certainly complete. It is complete if no script was
+        // allowed to fail and the response has exactly one part per script.
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
         return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {

@@ -13,7 +13,7 @@ internal interface IChangeHook
     /// </summary>
     IEnumerable<HostQuery> Queries => [];
 
-    /// <summary>Receives the response to <see cref="Queries"/>.</summary>
+    /// <summary>Receives the host's response to the additional queries that this hook requested in <see cref="Queries"/>.</summary>
     void OnObserved(HostAnswer answer)
     {
     }
@@ -27,37 +27,37 @@ internal interface IChangeHook
 }
 
 /// <summary>
-/// The settings for one installation step on a host, such as copying files or configuring the kubelet. They include the log, and an
-/// optional hook that is called before and after the step's changes.
+/// The settings that are passed to one installation step on a host. Examples of steps are copying files and configuring the kubelet. The
+/// settings include the log, and an optional hook that is called before and after the step's changes.
 /// </summary>
 internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
 {
     public TimeSpan KubeletTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether the caller waits for etcd to become healthy after this step. A healthy etcd shows that the kubelet works, so the step then
-    /// skips its own check that the kubelet keeps running.
+    /// Whether the caller waits for etcd to become healthy after the installation step. If true, the step does not check that the kubelet
+    /// keeps running, because a healthy etcd already shows that the kubelet works.
     /// </summary>
     public bool EtcdVerifiesKubelet { get; init; }
 
     /// <summary>
-    /// An optional callback that lets the caller start other work early. It is called when the installation step has made its last change
-    /// and is only waiting for that change to take effect.
+    /// An optional callback that is called when an installation step has made its last change and is waiting for that change to take
+    /// effect. The caller can use the waiting time to start other work.
     /// </summary>
     public Action? OnWaiting { get; init; }
 
-    /// <summary>The time at which certificates must be valid.</summary>
+    /// <summary>The current time, against which the validity periods of certificates are checked.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
 
     /// <summary>
-    /// The host's response to an earlier query, which can be reused because the host has stayed locked and unchanged since then; null if
-    /// there is no such response.
+    /// A cached response from the host to an earlier query; null if there is none. The response is still valid, because the host has stayed
+    /// locked and unchanged since that query.
     /// </summary>
     public HostAnswer? CachedAnswer { get; init; }
 
     /// <summary>
-    /// Queries the host for an installation step. The queries of <see cref="Hook"/> run in the same round trip, and the hook also receives
-    /// the host's response.
+    /// Queries the host for an installation step. If a <see cref="Hook"/> is set, its additional queries run in the same SSH round trip,
+    /// and it also receives the host's response.
     /// </summary>
     public async Task<HostAnswer> ObserveAsync(HostSession session, IEnumerable<HostQuery> queries, CancellationToken cancellationToken)
     {

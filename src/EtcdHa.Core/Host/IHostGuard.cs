@@ -1,14 +1,14 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Connects a command's SSH sessions to its safety checks: blocks hosts that belong to another cluster, and repeats the checks once the
-/// hosts are locked.
+/// The safety checks that run when a command uses its SSH sessions. The checks block hosts that belong to another cluster. They run again
+/// after the command has locked the hosts.
 /// </summary>
 internal interface IHostGuard
 {
     /// <summary>Returns the error for a host that belongs to another cluster; null for any other host.</summary>
     EtcdHostException? RefusalOf(string hostName);
 
-    /// <summary>Called when the command has taken the hosts' locks. An exception refuses the command.</summary>
+    /// <summary>Repeats the safety checks after the command has locked the hosts. Throws if the command must not continue.</summary>
     Task LockedAsync(CancellationToken cancellationToken);
 }

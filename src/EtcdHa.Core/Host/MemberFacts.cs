@@ -8,8 +8,8 @@ namespace EtcdHa.Core.Host;
 internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostEtcd Etcd, IReadOnlyDictionary<string, string> Texts)
 {
     // Defines a shell function that prints a text file of up to 64 KiB; EtcdHa writes no larger file. Symbolic links are skipped, because a
-    // link may point to a private key, and the text is displayed and saved. Files in the SSH user's home are read as that user, not as
-    // root, because the user could replace a file with a link after the check.
+    // link could point to a private key, which would then be displayed and saved. Files in the SSH user's home are read as that user, not
+    // as root, because the user could replace a file with a link just after the test for links.
     private const string TextFunction = """
         text() {
             case $1 in '~/'*) p=$home/${1#'~/'} as=as_user ;; *) p=$1 as= ;; esac

@@ -1,11 +1,11 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// A polling loop with a timeout that starts when the object is created. The state is always checked at least once, and the timeout never
-/// interrupts a check.
+/// A polling loop with a timeout that starts when the object is created. The awaited condition is always checked at least once, and the
+/// timeout never interrupts a check.
 /// </summary>
-/// <param name="timeout">Zero observes once. <see cref="TimeSpan.MaxValue"/> waits until cancellation.</param>
-/// <param name="interval">The pause between two observations.</param>
+/// <param name="timeout">How long to keep polling. Zero checks only once. <see cref="TimeSpan.MaxValue"/> polls until cancellation.</param>
+/// <param name="interval">The pause between two checks.</param>
 internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interval)
 {
     private readonly long _start = clock.GetTimestamp();
@@ -14,8 +14,10 @@ internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interv
 
     public bool IsExpired => Elapsed >= timeout;
 
-    /// <summary>Observes until the state is reached or the timeout expires.</summary>
-    /// <returns>The last observation. The caller decides what a timeout means.</returns>
+    /// <summary>
+    /// Calls <paramref name="observe"/> repeatedly until its result satisfies <paramref name="isReached"/> or the timeout expires.
+    /// </summary>
+    /// <returns>The last result of <paramref name="observe"/>. A timeout does not throw, so the caller must check this result.</returns>
     public async Task<T> UntilAsync<T>(Func<Task<T>> observe, Func<T, bool> isReached, CancellationToken cancellationToken)
     {
         T state;
@@ -27,7 +29,7 @@ internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interv
         return state;
     }
 
-    /// <summary>Pauses before the next observation, or returns false at once if the timeout has expired.</summary>
+    /// <summary>Waits for one polling interval and returns true. Returns false at once if the timeout has expired.</summary>
     public async Task<bool> NextAsync(CancellationToken cancellationToken)
     {
         if (IsExpired)

@@ -11,8 +11,8 @@ internal static class ProcessStart
     public const string ApiServer = "kube-apiserver";
     public const string Etcd = "etcd";
 
-    // A shell function that prints the start time of a program's processes, rounded up as in StatScript. Processes in another network
-    // namespace are skipped, because they belong to unrelated pods.
+    // A shell function that prints the start times of a program's processes, rounded up in the same way as in the StatScript class.
+    // Processes in another network namespace are skipped, because they belong to unrelated pods.
     private const string Function = """
         started() {
             boot=$(sed -n 's/^btime //p' /proc/stat)

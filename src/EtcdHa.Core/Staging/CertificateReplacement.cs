@@ -9,6 +9,6 @@ internal enum CertificateReplacement
     /// <summary>Keeps valid certificates, and reissues invalid certificates with new keys.</summary>
     Invalid,
 
-    /// <summary>Reissues all four certificates with new keys.</summary>
+    /// <summary>Reissues all of the member's certificates with new keys, even if they are valid.</summary>
     All,
 }

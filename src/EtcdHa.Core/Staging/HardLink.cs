@@ -12,7 +12,8 @@ internal static class HardLink
     private const int Exists = 17; // EEXIST, on Linux and macOS
 
     /// <summary>Creates a hard link to an existing file.</summary>
-    /// <returns>False on file systems without hard links, and on Windows, where a rename does not overwrite.</returns>
+    /// <returns>False if no link was created: the file system has no hard links, or the platform is Windows. Windows needs no link, because
+    /// a rename there never overwrites a file.</returns>
     /// <exception cref="IOException">A file with that name already exists.</exception>
     public static bool TryCreate(string existing, string name)
     {

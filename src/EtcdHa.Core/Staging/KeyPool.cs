@@ -30,7 +30,7 @@ internal sealed class KeyPool : IDisposable
     public PrivateKey Take(EtcdKeyAlgorithm algorithm)
         => algorithm == _algorithm && _keys.TryDequeue(out Lazy<PrivateKey>? key) ? key.Value : PrivateKey.Generate(algorithm);
 
-    // Key generation cannot be interrupted, so Dispose does not wait for the current key.
+    // Dispose does not wait for a private key that is still being generated, because the generation is slow and cannot be interrupted.
     public void Dispose()
     {
         _isClosed = true;

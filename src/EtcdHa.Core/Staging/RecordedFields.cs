@@ -1,12 +1,14 @@
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Updates a topology with the fields that cmdlets write to the topology file and the staging folder, such as the cluster ID. A
-/// <c>$topology</c> variable may have been loaded before those fields were written.
+/// Brings an in-memory topology up to date with values that cmdlets have saved to the topology file or the staging folder, such as the
+/// cluster ID. This is needed because the user's <c>$topology</c> variable may have been loaded before the values were saved.
 /// </summary>
 internal static class RecordedFields
 {
-    /// <summary>Returns the topology with all fields that commands have recorded in its file and in the staging folder.</summary>
+    /// <summary>
+    /// Returns the topology, updated with the values that earlier cmdlets saved to the topology file and the staging folder.
+    /// </summary>
     /// <exception cref="EtcdStagingException">See <see cref="StagedTopology.Resolve"/>.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
         => RecordedSettings.Apply(StagedTopology.Resolve(FromFile(topology, stagingPath), stagingPath), stagingPath);
@@ -27,8 +29,8 @@ internal static class RecordedFields
             CaKeyHost = StagedTopology.WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
         };
 
-        // Keep the topology's cluster ID if the staging folder confirms it. A different ID in the topology file is then outdated, because
-        // an earlier cmdlet could not update that file.
+        // If the in-memory topology and the staging folder have the same cluster ID, keep that ID even if the topology file has another. In
+        // that case the file is outdated, because an earlier cmdlet could not update it.
         if (file.ClusterId == topology.ClusterId
             || (topology.ClusterId is not null && TopologyStore.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId is { } id
                 && id == topology.ClusterId))

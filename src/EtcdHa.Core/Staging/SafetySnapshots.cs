@@ -8,14 +8,15 @@ namespace EtcdHa.Core.Staging;
 internal sealed partial class SafetySnapshots(StagingFolder folder)
 {
     /// <summary>
-    /// The number of snapshots to keep. Must exceed 1, so that a repeated upgrade does not delete the snapshot from before the upgrade.
+    /// The number of safety snapshots to keep in the staging folder. The number must be greater than 1. Otherwise, retrying a failed
+    /// upgrade would delete the snapshot that was taken before the first attempt.
     /// </summary>
     public const int Kept = 3;
 
     /// <summary>Returns the complete snapshots, newest first.</summary>
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
 
-    /// <summary>Makes sure that git ignores the folder, and returns the path for a new snapshot.</summary>
+    /// <summary>Makes sure that git ignores the staging folder, and returns the path for a new snapshot in that folder.</summary>
     public string Prepare(DateTimeOffset now)
     {
         folder.Files.WriteGitIgnore();

@@ -9,7 +9,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     private readonly StagingFiles _files = folder.Files;
     private readonly List<string> _warnings = [];
 
-    /// <summary>Warnings about imported certificates that contain more than was requested.</summary>
+    /// <summary>Warnings about imported certificates that have SANs or key usages that their signing request did not ask for.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary>
@@ -77,7 +77,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         (EtcdMember member, string name) = (request.Member, request.Profile.Name);
         string place = folder.CertificatePath(member, name);
         _warnings.AddRange(CertificateChecks.ExtraSansAndUsages(pem, request.Profile)
-            .Select(more => $"{path}: {name} of {member}: {more}. etcd accepts this certificate."));
+            .Select(more => $"{path}: the certificate {name} of member {member}: {more}. etcd still accepts this certificate."));
         _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), ca);
         _files.Protect(folder.KeyPath(member, name));
         EtcdChange status = _files.WriteText(place, pem);

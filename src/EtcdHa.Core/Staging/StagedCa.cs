@@ -6,11 +6,12 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// The CA of a staging folder. Unlike kubeadm, which would use them silently, this class rejects files that are not a valid CA:
-/// <c>CertificateNotCa</c>, <c>CertificateKeyMismatch</c>, <c>CertificateKeyUnreadable</c>, <c>CertificateExpired</c>,
+/// The etcd CA in a staging folder. kubeadm would use invalid CA files without a warning, but this class rejects them with one of these
+/// errors: <c>CertificateNotCa</c>, <c>CertificateKeyMismatch</c>, <c>CertificateKeyUnreadable</c>, <c>CertificateExpired</c>,
 /// <c>CertificateNotYetValid</c>, <c>CertificateUnreadable</c>, <c>KeyAlgorithmUnsupported</c>, <c>CaCertificateMissing</c>.
 /// </summary>
-/// <param name="name">The base name of the CA's files. A CA rotation uses other names (<see cref="StagedRotation"/>).</param>
+/// <param name="name">The name of the CA's files, without extension. Only a CA rotation (<see cref="StagedRotation"/>) overrides the
+/// default.</param>
 internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertificates.CaName)
 {
     private readonly StagingFiles _files = folder.Files;
@@ -21,10 +22,11 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     internal sealed record Pair(string CertificatePem, bool HasKey);
 
     /// <summary>
-    /// Creates the CA that the topology specifies, or returns the existing CA. An existing CA may use another key algorithm, because leaf
-    /// certificates need not share the CA's algorithm. Nothing is written after cancellation.
+    /// Returns the CA in the staging folder, and creates the CA first if there is none. An existing CA is accepted even if its key
+    /// algorithm differs from the topology's, because a CA can sign keys of another algorithm. If the call is canceled, no further file is
+    /// written.
     /// </summary>
-    /// <param name="rules">The rules for creating the CA; null to follow kubeadm of the topology's version.</param>
+    /// <param name="rules">The kubeadm certificate rules for a new CA; null for the rules of the topology's Kubernetes version.</param>
     public async Task<EtcdCertificateAuthority> EnsureAsync(
         EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken, KubeadmCertificateRules? rules = null)
     {
@@ -151,7 +153,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     {
         try
         {
-            // Some editors add a byte order mark, which would hide the first PEM block. The > operator of Windows PowerShell writes UTF-16.
+            // Handle a byte order mark and UTF-16, which would both keep the PEM text from being parsed. Some editors add a byte order
+            // mark, and the > operator of Windows PowerShell writes UTF-16.
             byte[] bytes = File.ReadAllBytes(path);
             if (bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble))
             {
@@ -177,8 +180,8 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     private static void RequirePem(string path, byte[] bytes)
     {
-        // DER certificates, keys and bundles all start with a SEQUENCE tag (0x30). Windows also writes PKCS#7 as text that is labeled as a
-        // certificate.
+        // Detect two formats that must be converted to PEM first. Binary DER files always start with the byte 0x30. PKCS#7 bundles from
+        // Windows need a separate check, because they can be text that is labeled as a certificate.
         X509ContentType type = TypeOf(bytes);
         bool isBinary = bytes is [0x30, ..];
         if (!isBinary && type != X509ContentType.Pkcs7)

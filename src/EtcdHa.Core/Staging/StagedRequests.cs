@@ -9,9 +9,9 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     private readonly StagingFiles _files = folder.Files;
 
     /// <summary>
-    /// Generates the missing private keys of the four leaf certificates, and writes a request for each next to the certificate's path. The
-    /// CA need not exist yet. All existing files are checked first. Nothing is written if that check fails, or after cancellation. Keys are
-    /// generated in parallel on the thread pool. Safe to call for several members concurrently.
+    /// Generates the missing private keys of a member's four leaf certificates, and writes a certificate signing request for each
+    /// certificate. The CA need not exist yet. Existing keys and requests are validated first; nothing is written if validation fails, or
+    /// after cancellation. Keys are generated in parallel on the thread pool. Safe to call for several members concurrently.
     /// </summary>
     /// <remarks>
     /// If a valid key exists without a request, the request is created for that key. Such a key comes from an interrupted cmdlet, or
@@ -78,8 +78,8 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             _files.Delete(certificatePath);
         }
 
-        // If the request reuses the existing private key, overwriting the key file is allowed: nothing is lost, because the same key is
-        // written again in kubeadm's format.
+        // If the certificate signing request reuses the existing private key, the key file may be overwritten. The same key is written
+        // again in kubeadm's format, so nothing is lost.
         bool keyKept = folder.ReadPublicKey(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);
@@ -129,7 +129,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     {
         public bool IsValid => HasKey && HasRequest && Findings.Count == 0;
 
-        /// <summary>Whether the existing key is valid and can be reused for the request.</summary>
+        /// <summary>Whether the existing private key is valid and can be reused for a new certificate signing request.</summary>
         public bool KeepsKey => HasKey && Findings.Count == 0;
     }
 }

@@ -93,17 +93,19 @@ internal static class StagedTopology
         return folder.Files.ReadText(folder.TopologyPath) is { } text ? TopologyFile.Read(text, folder.TopologyPath) : null;
     }
 
-    // Returns the topology as YAML. The text does not show whether an existing token was generated or given, but does distinguish "token
-    // still to be generated" from "no token".
+    // Returns the topology as YAML. The flag IsTokenGenerated is written only while the initial-cluster-token is still to be generated. A
+    // generated token and a user-specified token therefore produce the same text.
     internal static string Text(EtcdTopology topology) => TopologyFile.Write(topology with { IsTokenGenerated = IsTokenPending(topology) });
 
-    // Whether the topology requests a generated token that does not exist yet.
+    // Whether the topology's initial-cluster-token is still to be generated.
     internal static bool IsTokenPending(EtcdTopology topology) => topology is { InitialClusterToken: null, IsTokenGenerated: true };
 
     private static string NameOf(EtcdTopology topology)
         => topology.InitialClusterToken ?? (IsTokenPending(topology) ? "a new token" : TopologyFile.NoToken);
 
-    /// <summary>Whether a saved copy describes the topology's cluster, which means that they share at least one member address.</summary>
+    /// <summary>
+    /// Returns whether two topologies describe the same cluster, which means that they share at least one member address.
+    /// </summary>
     public static bool IsSameCluster(EtcdTopology copy, EtcdTopology topology)
         => copy.Members.Any(m => topology.Members.Any(own => own.Address == m.Address));
 }

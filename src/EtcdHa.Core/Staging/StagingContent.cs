@@ -5,6 +5,7 @@ namespace EtcdHa.Core.Staging;
 /// <summary>Describes the contents of a staging folder.</summary>
 internal static class StagingContent
 {
+    /// <summary>Returns a summary of a staging folder's contents.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the path is not a staging folder.</exception>
     public static EtcdStaging Of(string stagingPath)
     {
@@ -27,9 +28,10 @@ internal static class StagingContent
     }
 
     /// <summary>
-    /// Lists the staged CA certificate and the given members' certificates, skipping missing files. Reads no private key.
+    /// Lists the CA certificate and the given members' certificates in the staging folder. Skips missing files, and reads no private key.
     /// </summary>
-    /// <param name="place">A template with the fields that all returned objects share.</param>
+    /// <param name="place">The object that is copied to create each result. It supplies the common properties, such as the staging
+    /// path.</param>
     public static IEnumerable<EtcdCertificateStatus> Certificates(
         EtcdCertificateStatus place, IEnumerable<EtcdMember> members, CertificateReview review)
     {

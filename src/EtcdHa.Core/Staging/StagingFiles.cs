@@ -263,7 +263,8 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
             return;
         }
 
-        // .NET applies the mode only to the last folder of a path, so create each level below the root separately.
+        // Create each missing folder separately, so that each gets owner-only permissions. When .NET creates a nested path, it applies the
+        // permissions only to the last folder.
         string parent = Path.GetDirectoryName(folder)!;
         if (folder != root)
         {
@@ -273,7 +274,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         CreatePrivateFolder(folder);
     }
 
-    // Every existing path component from the root to this folder must be a real folder, not a link or a file.
+    // Checks that every existing path component, from the root folder down to the given folder, is a real folder and not a link or a file.
     private void CheckFolders(string last)
     {
         string folder = root;

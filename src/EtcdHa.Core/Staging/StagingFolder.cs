@@ -37,7 +37,7 @@ internal sealed class StagingFolder
         Files = new StagingFiles(Path, isIgnoredByGit: true);
     }
 
-    /// <summary>The pool of pre-generated keys for <see cref="NewKey"/>; null to generate keys on demand.</summary>
+    /// <summary>The pool of pre-generated private keys for <see cref="NewKey"/>; null to generate keys on demand.</summary>
     public KeyPool? Keys { get; init; }
 
     public string Path { get; }
@@ -48,7 +48,10 @@ internal sealed class StagingFolder
     public string CaKeyPath => CaPath(KubeadmCertificates.CaName, ".key");
     public string TopologyPath => Join(Path, "topology.yaml");
 
-    /// <summary>The base names of the staged CAs that <c>Import-EtcdCluster -Refresh</c> found to be no longer in use.</summary>
+    /// <summary>
+    /// The base file names of the retired CAs in the staging folder. <c>Import-EtcdCluster -Refresh</c> retires a CA that the cluster no
+    /// longer uses.
+    /// </summary>
     public IEnumerable<string> RetiredCas => Files.Entries(Join(Path, $"{CertificatesName}/etcd"))
         .Select(file => "etcd/" + System.IO.Path.GetFileName(file).Split('.')[0])
         .Where(name => name.StartsWith(RetiredCa, StringComparison.Ordinal)).Distinct();
@@ -188,8 +191,8 @@ internal sealed class StagingFolder
     }
 
     /// <summary>
-    /// Deletes every file at a path that EtcdHa uses, and then the empty folders. EtcdHa does not track who wrote a file, so a kubeadm
-    /// configuration or certificate that was added by hand is also deleted. Other files are kept and reported.
+    /// Deletes EtcdHa's files from the staging folder, and then the folders that became empty. Files are recognized by their path, so a
+    /// kubeadm configuration or certificate that a user put at such a path is also deleted. Other files are kept and reported.
     /// </summary>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another cmdlet is using the folder.</exception>
     public StagingRemoval Remove()
@@ -247,7 +250,7 @@ internal sealed class StagingFolder
             [.. files.Concat(holdsCa ? CaPaths(".crt", ".key", StagedRotation.Dropped) : []).SelectMany(Files.Delete)];
         if (gone.Length > 0)
         {
-            // List the innermost folders first, so that their parents can become empty.
+            // List subfolders before their parents. Folders are deleted in this order, and only an empty folder can be deleted.
             string[] names = [$"{CertificatesName}/etcd", CertificatesName, .. holdsCa ? ["etcd"] : Array.Empty<string>()];
             string[] ours = [.. names.Select(name => Join(folder, name)), folder];
             removed.AddRange(gone);

@@ -37,8 +37,8 @@ internal static class TopologyStore
             && Path.GetPathRoot(file)!.Equals(Path.GetPathRoot(root), StringComparison.OrdinalIgnoreCase)
             && Relative(root, file).StartsWith("./", StringComparison.Ordinal);
 
-        // Start a relative path with "./". Otherwise a file named "none" would be read as the keyword none, and "~key" as a home directory
-        // path.
+        // Returns a relative path that starts with "./" or "../". Without that prefix, a file named "none" would be read back as the
+        // keyword none, and a file named "~key" as a path in a home directory.
         static string Relative(string from, string file)
         {
             string relative = Path.GetRelativePath(from, file).Replace(Path.DirectorySeparatorChar, '/');
@@ -92,10 +92,10 @@ internal static class TopologyStore
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
         EtcdTopology desired = change(old);
 
-        // First edit only the values that changed. If that fails, also rewrite the values that the file writes in a different YAML notation
-        // than EtcdHa does.
+        // First try to edit only the changed values in the topology file. If that attempt fails, also rewrite the unchanged values whose
+        // YAML notation differs from EtcdHa's notation.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
-            ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "its YAML layout cannot be edited in place");
+            ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "the file's YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
 
         string? Edit(YamlTree before)
@@ -112,8 +112,8 @@ internal static class TopologyStore
             }
         }
 
-        // EtcdHa normally omits kubeadmApiVersion if it has the default value for the Kubernetes version. If the existing file sets this
-        // field, include it anyway, so that an upgrade updates its value.
+        // Returns the YAML tree of a topology. EtcdHa normally omits kubeadmApiVersion if the value is the default. If the existing file
+        // has that field, the tree includes the field anyway, so that the file gets the new value after an upgrade.
         YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
             + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
@@ -132,6 +132,7 @@ internal static class TopologyStore
         }
     }
 
+    /// <summary>Reads the text of a kubeadm configuration file on the workstation.</summary>
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the file cannot be read.</exception>
     public static KubeadmConfigText LoadKubeadmConfig(string path) =>
         new(path, WorkstationFile.Read(path));
@@ -161,7 +162,8 @@ internal static class TopologyStore
         }
     }
 
-    // Once a generated initial-cluster-token is written to a topology file, it counts as a token that the user specified.
+    // Returns the topology to write to a file. If the topology has an initial-cluster-token, the token is marked as specified by the user,
+    // even if EtcdHa generated it.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

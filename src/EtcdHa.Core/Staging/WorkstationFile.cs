@@ -41,11 +41,14 @@ internal static class WorkstationFile
     }
 
     /// <summary>
-    /// Writes a temporary file next to the target, following links, and renames it over the target. A file with the same content is not
-    /// changed. The content is not secret, so the umask determines who can read a new file.
+    /// Writes a text file atomically, by writing a temporary file and renaming it. Does nothing if the file already has this text. If the
+    /// path is a symbolic link, the file that it points to is written.
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
-    /// <remarks>An existing file keeps its mode. With <paramref name="keepEncoding"/> it also keeps its byte order mark.</remarks>
+    /// <remarks>
+    /// A new file gets its permissions from the umask, because the text is not secret. An existing file keeps its permissions. With
+    /// <paramref name="keepEncoding"/>, it also keeps its byte order mark.
+    /// </remarks>
     public static void WriteAtomically(string path, string text, bool keepEncoding = false)
     {
         try

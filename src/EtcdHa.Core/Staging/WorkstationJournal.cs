@@ -50,10 +50,13 @@ internal sealed class WorkstationJournal : IDisposable
         return runs;
     }
 
-    /// <summary>Whether the user has already been warned that the given cmdlet execution was interrupted.</summary>
+    /// <summary>
+    /// Checks whether the journal shows that the user was already warned about an interrupted cmdlet, identified by its run ID.
+    /// </summary>
     public static bool WasInterruptionReported(string stagingPath, string runId)
         => Lines(stagingPath).Any(l => l.Kind == "noted" && l.RunId == runId);
 
+    /// <summary>Appends a line to the journal.</summary>
     /// <param name="wait">Whether to flush this line, and all earlier lines, to disk before returning.</param>
     public void Add(JournalLine line, bool wait = true)
     {

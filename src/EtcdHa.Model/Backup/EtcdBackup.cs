@@ -42,8 +42,9 @@ public sealed record EtcdBackup : ICompactJson
     public long Length => Snapshot.Length;
 
     /// <summary>
-    /// Whether the backup is verified. This requires three things: the snapshot passed its integrity check, its data hash differed on fewer
-    /// than half of the members, and its file size has not changed. Use <c>Test-EtcdSnapshot</c> to verify the file again.
+    /// Whether the backup is verified. Three conditions must hold. The snapshot passed its integrity check. Its comparison with the
+    /// members' data, if there was one, did not result in Mismatch. Its file size has not changed since the backup. Use
+    /// <c>Test-EtcdSnapshot</c> to verify the file again.
     /// </summary>
     public bool IsVerified
         => Snapshot.Integrity == EtcdSnapshotIntegrity.Verified && Snapshot.HashCheck != EtcdSnapshotHashCheck.Mismatch;

@@ -19,7 +19,10 @@ public sealed record EtcdBackupSchedule : ICompactJson
     /// <summary>The status of each host, in topology order.</summary>
     public required IReadOnlyList<EtcdBackupScheduleHost> Hosts { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The overall state. It is <see cref="EtcdBackupScheduleState.Ok"/> only if every host could be inspected.</summary>
+    /// <summary>
+    /// The state of scheduled backups across all hosts. The state is never <see cref="EtcdBackupScheduleState.Ok"/> if a host could not be
+    /// inspected.
+    /// </summary>
     public EtcdBackupScheduleState State
     {
         get

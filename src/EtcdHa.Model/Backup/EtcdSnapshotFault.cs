@@ -24,7 +24,7 @@ public enum EtcdSnapshotFault
     /// <summary>The database refers to a page that does not exist.</summary>
     PageOutOfRange,
 
-    /// <summary>The database refers to the same page twice.</summary>
+    /// <summary>The snapshot's bbolt database refers to the same page twice.</summary>
     PageUsedTwice,
 
     /// <summary>A page is neither in use nor on the free list.</summary>

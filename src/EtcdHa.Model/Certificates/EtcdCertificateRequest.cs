@@ -27,7 +27,7 @@ public sealed record EtcdCertificateRequest : EtcdMemberResult
     /// <summary>The algorithm of the key.</summary>
     public required EtcdKeyAlgorithm KeyAlgorithm { get; init; }
 
-    /// <summary>Whether the request was created now or was already up to date.</summary>
+    /// <summary>Whether the certificate signing request was created by this command or was already up to date.</summary>
     public required EtcdChange Status { get; init; }
 
     /// <summary>Returns the member name and kubeadm's base name of the certificate.</summary>

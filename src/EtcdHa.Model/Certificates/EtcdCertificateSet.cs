@@ -9,9 +9,11 @@ public sealed record EtcdCertificateSet : EtcdMemberResult
     /// <summary>The certificates: etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client.</summary>
     public required IReadOnlyList<EtcdCertificate> Certificates { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The earliest expiry time of the four certificates.</summary>
+    /// <summary>The earliest expiry time among the member's certificates.</summary>
     public DateTimeOffset NotAfter => Certificates.Min(c => c.NotAfter);
 
-    /// <summary>The change that was made; <see cref="EtcdChange.Unchanged"/> if all four certificates were already valid.</summary>
+    /// <summary>
+    /// How the cmdlet changed the member's certificates; <see cref="EtcdChange.Unchanged"/> if all of them were already valid.
+    /// </summary>
     public required EtcdChange Status { get; init; }
 }

@@ -96,7 +96,7 @@ public sealed record EtcdCertificateStatus : ICompactJson
     public IReadOnlyList<EtcdCertificateFinding> Findings { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdCertificateFinding>();
 
-    /// <summary>The most severe finding.</summary>
+    /// <summary>The state of the certificate: its most severe problem, or Ok if it has no problems.</summary>
     public EtcdCertificateState State => Findings.Count == 0 ? EtcdCertificateState.Ok : Findings.Max(f => f.State);
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdMemberCertificate : EtcdCertificate
 {
-    /// <summary>Creates the result from a certificate and the member that it belongs to.</summary>
+    /// <summary>Creates an object that combines a certificate with the member that it belongs to.</summary>
     [SetsRequiredMembers]
     public EtcdMemberCertificate(EtcdCertificate certificate, EtcdTopology topology, EtcdMember member, string stagingPath)
         : base(certificate) => (Topology, Member, StagingPath) = (topology, member, stagingPath);

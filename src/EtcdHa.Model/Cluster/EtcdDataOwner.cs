@@ -3,23 +3,26 @@ namespace EtcdHa;
 /// <summary>The member or cluster that a data directory on a host belongs to.</summary>
 public enum EtcdDataOwner
 {
-    /// <summary>The directory does not exist or contains no member data.</summary>
+    /// <summary>The etcd data directory does not exist or contains no member data.</summary>
     None,
 
-    /// <summary>The data belongs to this member: the cluster ID and member ID match the IDs computed from the topology.</summary>
+    /// <summary>
+    /// The etcd data directory belongs to this member: its cluster ID and member ID match the IDs computed from the topology.
+    /// </summary>
     ThisMember,
 
     /// <summary>
-    /// The data belongs to this cluster, but its member ID differs from the ID computed from the topology. Either this member joined after
-    /// the cluster was bootstrapped, or the data belongs to another member.
+    /// The etcd data directory belongs to this cluster, but its member ID differs from the ID computed from the topology. Either this
+    /// member joined after the cluster was bootstrapped, or the directory belongs to another member.
     /// </summary>
     ThisCluster,
 
-    /// <summary>The data belongs to a different cluster than the topology describes.</summary>
+    /// <summary>The etcd data directory belongs to a different cluster than the topology describes.</summary>
     AnotherCluster,
 
     /// <summary>
-    /// The owner is unknown: the write-ahead log is unreadable, or the topology's initial-cluster-token has not been generated yet.
+    /// It is unknown which member the etcd data directory belongs to. Either the write-ahead log is unreadable, or the topology's
+    /// initial-cluster-token has not been generated yet.
     /// </summary>
     Unknown,
 }

@@ -9,13 +9,13 @@ public enum EtcdQuorumStep
     /// <summary>Stop the member. It still counts toward the cluster size.</summary>
     Stop,
 
-    /// <summary>Add a member, either directly or as a learner first.</summary>
+    /// <summary>Add a member, either as a voter or as a learner that is promoted later.</summary>
     Add,
 
     /// <summary>Remove the member, which reduces the cluster size by one.</summary>
     Remove,
 
-    /// <summary>Promote a learner that has caught up to a voting member.</summary>
+    /// <summary>Make a learner a voting member, after the learner has caught up with the cluster's data.</summary>
     Promote,
 
     /// <summary>

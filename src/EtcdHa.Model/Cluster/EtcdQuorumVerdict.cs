@@ -3,12 +3,12 @@ namespace EtcdHa;
 /// <summary>The quorum guard's verdict on an action.</summary>
 public enum EtcdQuorumVerdict
 {
-    /// <summary>The action is allowed.</summary>
+    /// <summary>The quorum guard allows the action on the member.</summary>
     Allow,
 
-    /// <summary>The action is not allowed yet, but the blocking condition may be temporary.</summary>
+    /// <summary>The quorum guard does not allow the action yet, but may allow it after a wait.</summary>
     Wait,
 
-    /// <summary>The action is denied, and waiting will not help.</summary>
+    /// <summary>The quorum guard refuses the action, and waiting will not help.</summary>
     Deny,
 }

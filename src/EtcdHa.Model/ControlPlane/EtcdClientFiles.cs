@@ -12,7 +12,10 @@ public sealed record EtcdClientFiles : ICompactJson
     /// <summary>The absolute path of the staging folder on the workstation.</summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>The member whose certificate set supplied the client certificate. The certificate of any member works.</summary>
+    /// <summary>
+    /// The member whose apiserver-etcd-client certificate was copied to the control plane host. Every member has such a certificate, and
+    /// any of them works.
+    /// </summary>
     public required EtcdMember SourceMember { get; init; }
 
     /// <summary>The SSH target the files were copied to.</summary>
@@ -30,7 +33,10 @@ public sealed record EtcdClientFiles : ICompactJson
     /// <summary>When the client certificate expires.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>The overall change that copying the client files made on the host, combined from all <see cref="Steps"/>.</summary>
+    /// <summary>
+    /// Summarizes how copying the etcd client certificate files changed the control plane host. <see cref="Steps"/> has the individual
+    /// changes.
+    /// </summary>
     public required EtcdChange Status { get; init; }
 
     /// <summary>The individual actions on the host, such as writing a file, in the order in which they ran.</summary>
@@ -39,6 +45,6 @@ public sealed record EtcdClientFiles : ICompactJson
     /// <summary>How many of the <see cref="Steps"/> changed something on the host.</summary>
     public int Changed => Steps.Count(s => s.Change != EtcdChange.Unchanged);
 
-    /// <summary>The time from connecting to the host until its last response.</summary>
+    /// <summary>How long the work on the host took, from opening the SSH connection until the host's last response.</summary>
     public required TimeSpan Duration { get; init; }
 }

@@ -15,13 +15,13 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     /// <summary>The SSH target of the control plane host.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>The configuration that was updated.</summary>
+    /// <summary>Where the etcd endpoints were updated, such as the API server's manifest or kubeadm's ClusterConfiguration.</summary>
     public required EtcdExternalSource Source { get; init; }
 
-    /// <summary>The endpoints before the update.</summary>
+    /// <summary>The etcd endpoints that the control plane was configured with before the update.</summary>
     public required IReadOnlyList<string> OldEndpoints { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The endpoints after the update.</summary>
+    /// <summary>The etcd endpoints that the control plane is configured with after the update.</summary>
     public required IReadOnlyList<string> Endpoints { get; init => field = IndexedList.Of(value); }
 
     /// <summary>The combined result of all <see cref="Steps"/>.</summary>
@@ -30,9 +30,11 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     /// <summary>The individual actions of the update, such as writing a file, in the order in which they ran.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The time from connecting to the host until its last response.</summary>
+    /// <summary>
+    /// How long the update of the etcd endpoints took, from connecting to the control plane host until its last response.
+    /// </summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>Returns the host, the source and the status.</summary>
+    /// <summary>Returns a one-line summary with <see cref="HostName"/>, <see cref="Source"/> and <see cref="Status"/>.</summary>
     public override string ToString() => $"{HostName}: {Source}: {Status}";
 }

@@ -12,16 +12,20 @@ public sealed record EtcdExternalEndpoint : ICompactJson
     /// <summary>The SSH target that was inspected; null for a file on the workstation.</summary>
     public string? HostName { get; init; }
 
-    /// <summary>The configuration that was checked.</summary>
+    /// <summary>
+    /// Where the etcd endpoint is configured: in the API server's manifest, in its running process, or in kubeadm's ClusterConfiguration.
+    /// </summary>
     public required EtcdExternalSource Source { get; init; }
 
-    /// <summary>The configured URL, or the expected URL if the endpoint is missing.</summary>
+    /// <summary>
+    /// The etcd URL in the control plane's configuration. If a member is missing from that configuration, this is the member's client URL.
+    /// </summary>
     public required string Endpoint { get; init; }
 
     /// <summary>The member that the endpoint belongs to; null if it matches no member of the topology.</summary>
     public EtcdMember? EndpointMember { get; init; }
 
-    /// <summary>Whether the endpoint matches the topology.</summary>
+    /// <summary>Whether the configured etcd endpoint matches a member of the topology, and if not, how it differs.</summary>
     public EtcdExternalState State { get; init; }
 
     /// <summary>Returns the endpoint and its state.</summary>

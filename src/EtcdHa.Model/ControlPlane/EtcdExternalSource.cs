@@ -6,7 +6,10 @@ public enum EtcdExternalSource
     /// <summary>The static pod manifest of the API server.</summary>
     Manifest,
 
-    /// <summary>The command line of a running API server, if its etcd endpoints differ from the endpoints in its manifest.</summary>
+    /// <summary>
+    /// The etcd endpoints come from the command line of a running API server. This source is reported only if those endpoints differ from
+    /// the API server's manifest.
+    /// </summary>
     Process,
 
     /// <summary>

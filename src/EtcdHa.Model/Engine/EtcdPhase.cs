@@ -3,13 +3,16 @@ namespace EtcdHa;
 /// <summary>One phase of an <see cref="EtcdOperation"/>.</summary>
 public sealed record EtcdPhase : ICompactJson
 {
-    /// <summary>The fixed name of this part of the operation, such as <c>swap-data</c>. The name is unique within the operation.</summary>
+    /// <summary>
+    /// The fixed name that identifies one phase (stage) of a cluster operation, such as <c>swap-data</c> in a restore. The name is unique
+    /// within the operation.
+    /// </summary>
     public required string Id { get; init; }
 
-    /// <summary>A one-sentence description of what this part of the operation does.</summary>
+    /// <summary>A one-sentence description of one phase (stage) of a cluster operation, such as a restore.</summary>
     public required string Description { get; init; }
 
-    /// <summary>The changes that were planned. Empty for a phase that only verifies.</summary>
+    /// <summary>The changes that were planned for this phase of the operation. Empty if the phase only runs checks.</summary>
     public required IReadOnlyList<EtcdPhaseChange> Changes { get; init => field = IndexedList.Of(value); }
 
     /// <summary>Whether the operation can no longer be rolled back once this phase has started.</summary>

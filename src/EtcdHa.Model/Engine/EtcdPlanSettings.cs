@@ -1,7 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The options that a plan was created with, in addition to the topology. The same options apply when the plan is executed.
+/// The installation options that a plan was created with, such as how to handle leftover etcd data. These options also apply when the plan
+/// is executed.
 /// </summary>
 public sealed record EtcdPlanSettings : ICompactJson
 {

@@ -12,6 +12,6 @@ public enum EtcdPlanStepOutcome
     /// <summary>The step was not started, because a step that it depends on failed or the command was stopped.</summary>
     Skipped,
 
-    /// <summary>The step failed, or was in progress when another failure occurred.</summary>
+    /// <summary>The plan step failed, or it was still running when a failure elsewhere ended the plan.</summary>
     Failed,
 }

@@ -12,7 +12,10 @@ public sealed record EtcdRunJournal : ICompactJson
     /// <summary>The member whose host has this journal; null for the workstation's journal.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The staging folder that has this journal or belongs to the topology; null if there is none.</summary>
+    /// <summary>
+    /// The path of the staging folder. For the workstation's journal, this is the folder that stores the journal. For a host's journal, it
+    /// is the topology's staging folder. Null if there is none.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The host that has this journal; null for the workstation's journal.</summary>
@@ -21,7 +24,7 @@ public sealed record EtcdRunJournal : ICompactJson
     /// <summary>The user who started the cmdlet, as <c>user@workstation</c>.</summary>
     public required string Owner { get; init; }
 
-    /// <summary>The ID of the process on the workstation.</summary>
+    /// <summary>The ID of the PowerShell process that ran the cmdlet on the workstation.</summary>
     public required int ProcessId { get; init; }
 
     /// <summary>The name of the cmdlet that was executed.</summary>

@@ -12,10 +12,10 @@ public sealed record EtcdDifference : EtcdMemberResult
     /// <summary>The path, systemd unit, etcd flag or member that differs.</summary>
     public required string Target { get; init; }
 
-    /// <summary>A description of the state that the topology requires.</summary>
+    /// <summary>Describes the state that the differing item should have according to the topology.</summary>
     public required string Expected { get; init; }
 
-    /// <summary>A description of the actual state. Never includes the content of a key.</summary>
+    /// <summary>Describes the state that the differing item has on the host. Never includes the content of a private key.</summary>
     public required string Actual { get; init; }
 
     /// <summary>

@@ -4,18 +4,20 @@ namespace EtcdHa;
 public enum EtcdStaleData
 {
     /// <summary>
-    /// Reuse the data only if it certainly belongs to this member. Otherwise, fail with an error that identifies the owner.
+    /// Fail if a host has an existing etcd data directory, unless the data certainly belongs to the member being installed. The error
+    /// identifies the member and cluster that the data belongs to.
     /// </summary>
     Refuse,
 
     /// <summary>
-    /// Rename the directory with a timestamp on the same file system, unless the data certainly belongs to this member. Nothing is deleted.
+    /// Rename an existing etcd data directory by adding a timestamp to its name, unless the data certainly belongs to the member being
+    /// installed. The directory stays on the same file system, and nothing is deleted.
     /// </summary>
     MoveAside,
 
     /// <summary>
-    /// Reuse the data if its member ID and cluster ID match the topology, even if an older cluster could have the same IDs. Other data
-    /// causes an error.
+    /// Reuse an existing etcd data directory if its member ID and cluster ID match the topology. The data is reused even if it could come
+    /// from an older cluster with the same IDs. Data with other IDs causes an error.
     /// </summary>
     Adopt,
 }

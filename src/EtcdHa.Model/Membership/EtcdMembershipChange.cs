@@ -11,13 +11,13 @@ public sealed record EtcdMembershipChange : EtcdMemberResult
     /// <summary>The member ID in lower-case hex. etcd never reuses the ID of a removed member.</summary>
     public required string MemberId { get; init; }
 
-    /// <summary>The number of voting members after the change.</summary>
+    /// <summary>The number of voting members after the membership change.</summary>
     public required int Voters { get; init; }
 
-    /// <summary>The number of healthy voting members after the change.</summary>
+    /// <summary>The number of healthy voting members after the membership change.</summary>
     public required int Serving { get; init; }
 
-    /// <summary>The time from the first inspection of the cluster to the last.</summary>
+    /// <summary>How long the membership change took, including the checks of the cluster before and after it.</summary>
     public required TimeSpan Duration { get; init; }
 
     /// <summary>Returns the member name and the status.</summary>

@@ -10,8 +10,8 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     public required EtcdHostCheckKind Check { get; init; }
 
     /// <summary>
-    /// The checked item, if the check has several: a path, a port (<c>2379</c>), or another member and its port (<c>infra1:2380</c>).
-    /// Otherwise empty.
+    /// The item that this result is about: a path, a port (<c>2379</c>), or another member and its port (<c>infra1:2380</c>). Empty if the
+    /// preflight check examines only one item per host.
     /// </summary>
     public string Target { get; init; } = "";
 
@@ -32,7 +32,10 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     /// </summary>
     public object? Value { get; init; }
 
-    /// <summary>Whether installing the cluster fixes the finding by replacing files that differ from the desired state.</summary>
+    /// <summary>
+    /// Whether installing the cluster fixes this problem. The installation does so by replacing the files that differ from the desired
+    /// state.
+    /// </summary>
     public bool IsFixedByInstall { get; init; }
 
     /// <summary>The ID of the error that the installation would fail with, as documented in about_EtcdHa_Errors; null if none.</summary>

@@ -54,13 +54,13 @@ public enum EtcdHostCheckKind
     /// <summary>The pod sandbox (pause) image is in the container runtime's image store.</summary>
     SandboxImage,
 
-    /// <summary>A port that etcd listens on is free. Otherwise, the finding names the process that uses it.</summary>
+    /// <summary>Checks that a port that etcd needs is free. If the port is in use, the check reports the process that uses it.</summary>
     Port,
 
     /// <summary>This host can connect to a port of another member's host.</summary>
     Reachability,
 
-    /// <summary>No other etcd is on the host.</summary>
+    /// <summary>Checks that the host has no etcd other than this member.</summary>
     OtherEtcd,
 
     /// <summary>The host has enough free disk space and inodes.</summary>
@@ -72,10 +72,10 @@ public enum EtcdHostCheckKind
     /// <summary>Root can write to a path that the installation needs.</summary>
     WritablePath,
 
-    /// <summary>The state of SELinux or AppArmor.</summary>
+    /// <summary>Reports the state of SELinux or AppArmor on the host.</summary>
     SecurityModule,
 
-    /// <summary>The state of the data directory, and the member that its data belongs to.</summary>
+    /// <summary>Reports whether etcd's data directory contains data, and which member that data belongs to.</summary>
     DataDirectory,
 
     /// <summary>The member's existing certificates and keys are valid.</summary>

@@ -3,7 +3,9 @@ namespace EtcdHa;
 /// <summary>The result of restoring a cluster from a snapshot or from one member's data, and verifying its health.</summary>
 public sealed record EtcdClusterRestore : ICompactJson
 {
-    /// <summary>The topology to use for later commands. It has the token and ID of the new cluster.</summary>
+    /// <summary>
+    /// The topology to use for commands after the restore. It has the initial-cluster-token and the cluster ID of the restored cluster.
+    /// </summary>
     public required EtcdTopology Topology { get; init; }
 
     /// <summary>The absolute path of the staging folder on the workstation.</summary>
@@ -15,7 +17,10 @@ public sealed record EtcdClusterRestore : ICompactJson
     /// <summary>The ID of the new cluster in lower-case hex. Members of the old cluster cannot join it.</summary>
     public required string ClusterId { get; init; }
 
-    /// <summary>The latest restored revision; later writes are lost. Null if the revision could not be read.</summary>
+    /// <summary>
+    /// The latest etcd revision in the restored data; null if the revision could not be read. Writes after this revision are not in the
+    /// restored cluster.
+    /// </summary>
     public long? RestoredRevision { get; init; }
 
     /// <summary>The index of the last restored entry of the old cluster's Raft log.</summary>
@@ -27,9 +32,9 @@ public sealed record EtcdClusterRestore : ICompactJson
     public ulong? RestoredTerm { get; init; }
 
     /// <summary>
-    /// The highest etcd revision that was found before the restore, in the restored snapshot or data or on any host. Revisions after
-    /// RestoredRevision exist only in the old data directories that the restore moved aside. Hosts that are lost may have had even higher
-    /// revisions.
+    /// The highest etcd revision that was found before the restore. Both the source of the restore and the data on the hosts were searched.
+    /// Revisions after RestoredRevision exist only in the old data directories that the restore moved aside. A host that is lost may have
+    /// had an even higher revision.
     /// </summary>
     public long NewestKnownRevision { get; init; }
 

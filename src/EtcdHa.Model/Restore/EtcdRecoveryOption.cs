@@ -10,8 +10,8 @@ public sealed record EtcdRecoveryOption : ICompactJson
     public int? Number { get; init; }
 
     /// <summary>
-    /// An instruction that describes this recovery option. Empty if the option is unavailable because its member data or snapshot is
-    /// unusable.
+    /// An instruction that tells the operator what to do for this recovery option. Empty if the member data or snapshot that the option
+    /// needs is unusable.
     /// </summary>
     public string Description { get; init; } = "";
 
@@ -21,36 +21,41 @@ public sealed record EtcdRecoveryOption : ICompactJson
     /// <summary>The recovery method.</summary>
     public required EtcdRecoveryMethod Method { get; init; }
 
-    /// <summary>The data source: member names or the path of a snapshot.</summary>
+    /// <summary>The source of the data that this recovery option uses: member names or the path of a snapshot.</summary>
     public required string Source { get; init; }
 
-    /// <summary>A description of the data that this option can recover.</summary>
+    /// <summary>A description of the etcd data that this recovery option can recover.</summary>
     public required string AvailableData { get; init; }
 
-    /// <summary>A description of the data that this option loses; empty if no data is lost.</summary>
+    /// <summary>A description of the etcd data that is lost with this recovery option; empty if no data is lost.</summary>
     public string DataLoss { get; init; } = "";
 
     /// <summary>
-    /// The latest etcd revision in the member data or snapshot that this option recovers from; null if that database cannot be read.
+    /// The latest etcd revision in the database (a member's data or a snapshot) that this recovery option uses. Null if that database
+    /// cannot be read.
     /// </summary>
     public long? Revision { get; init; }
 
-    /// <summary>The index of the last Raft log entry in the member data or snapshot that this option recovers from.</summary>
+    /// <summary>
+    /// The index of the last Raft log entry in the database (a member's data or a snapshot) that this recovery option uses.
+    /// </summary>
     public ulong? Index { get; init; }
 
-    /// <summary>The Raft term of the entry at <see cref="Index"/>; null if unknown, and for etcd 3.4, which does not store it.</summary>
+    /// <summary>
+    /// The Raft term of the log entry at <see cref="Index"/>. Null if the term is unknown. etcd 3.4 does not store the term.
+    /// </summary>
     public ulong? Term { get; init; }
 
     /// <summary>
-    /// The time of the member's last write according to its host's clock, or the time of the backup. Null for a snapshot without a backup
-    /// record.
+    /// When the data that this recovery option uses was written. For a member's data, this is the time of the last write, by the host's
+    /// clock. For a snapshot, this is the time of the backup, or null if that time was not recorded.
     /// </summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
-    /// <summary>Size of the database in bytes.</summary>
+    /// <summary>The size, in bytes, of the etcd database that this recovery option uses.</summary>
     public long? Size { get; init; }
 
-    /// <summary>The command that performs the recovery; empty if there is none.</summary>
+    /// <summary>The command that recovers the cluster with this option; empty if the option has no command.</summary>
     public string Command { get; init; } = "";
 
     /// <summary>Returns the recovery method and its data source (member names or a snapshot path).</summary>

@@ -16,8 +16,11 @@ public sealed record EtcdMember : ICompactJson
         Address = address;
     }
 
-    /// <summary>Creates a member from <c>name=address</c>, or from only a name for use in comparisons.</summary>
-    /// <param name="nameAndAddress">The text; without <c>=</c> it is a name.</param>
+    /// <summary>
+    /// Creates a member from the text <c>name=address</c>. Text without <c>=</c> creates a member that has only a name, which is useful for
+    /// comparing members by name.
+    /// </summary>
+    /// <param name="nameAndAddress">The member's name, optionally followed by <c>=</c> and its IP address.</param>
     public EtcdMember(string nameAndAddress)
     {
         var pair = new EtcdNameValue(nameAndAddress);
@@ -75,7 +78,7 @@ public sealed record EtcdMember : ICompactJson
         Name, Address, DnsName, SshTarget, ClientPort, PeerPort, MetricsPort, ServerCertSans, PeerCertSans, ExtraArgs, ExtraEnvs, Kubelet,
     ];
 
-    /// <summary>Compares all properties, or only the names if either member has no address.</summary>
+    /// <summary>Returns whether two members have equal properties. If either member has no address, only the names are compared.</summary>
     public bool Equals(EtcdMember? other) => other is not null && (Address.Length == 0 || other.Address.Length == 0
         ? Name.Equals(other.Name, StringComparison.OrdinalIgnoreCase)
         : Values.SequenceEqual(other.Values));

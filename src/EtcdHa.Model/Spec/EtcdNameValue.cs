@@ -25,7 +25,7 @@ public sealed record EtcdNameValue : ICompactJson
         Value = separator < 0 ? "" : nameAndValue[(separator + 1)..];
     }
 
-    /// <summary>The flag's name without dashes, or the variable's name.</summary>
+    /// <summary>The name of the etcd flag, without leading dashes, or the name of the environment variable.</summary>
     public string Name { get; }
 
     /// <summary>The value; may be empty.</summary>

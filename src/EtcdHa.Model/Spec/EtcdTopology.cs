@@ -112,8 +112,8 @@ public sealed record EtcdTopology : ICompactJson
     public string? InitialClusterToken { get; init; }
 
     /// <summary>
-    /// Whether <c>New-EtcdTopology</c> generated the initial-cluster-token. If so, a staging folder that already belongs to the same
-    /// members keeps its existing token, so that repeating the commands writes identical files.
+    /// Whether <c>New-EtcdTopology</c> generated the initial-cluster-token. A generated token is replaced by the token in the staging
+    /// folder, if that folder belongs to the same members. Repeating the installation commands therefore writes identical files.
     /// </summary>
     public bool IsTokenGenerated { get; init; }
 

@@ -11,7 +11,7 @@ public sealed record EtcdHealthReport : ICompactJson
     /// <summary>The output format; always <see cref="EtcdHealthOutput.Simple"/> for V2.</summary>
     public required EtcdHealthOutput Output { get; init; }
 
-    /// <summary>Every line, in order.</summary>
+    /// <summary>All lines that etcdctl would print, to standard output and standard error, in order.</summary>
     public required IReadOnlyList<string> Lines { get; init => field = IndexedList.Of(value); }
 
     /// <summary>The lines etcdctl writes to standard output.</summary>

@@ -6,6 +6,8 @@ public sealed record EtcdMemberRemoval : EtcdHostResult
     /// <summary>Whether etcd was running before the uninstallation.</summary>
     public required bool WasRunning { get; init; }
 
-    /// <summary>A description of the effect on quorum, with member counts; empty if there was no effect.</summary>
+    /// <summary>
+    /// Describes how uninstalling the member affected the quorum, including how many members stay healthy; empty if there was no effect.
+    /// </summary>
     public string QuorumEffect { get; init; } = "";
 }

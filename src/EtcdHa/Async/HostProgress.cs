@@ -29,7 +29,7 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
         }
     }
 
-    /// <summary>Sets the status text of the parent activity.</summary>
+    /// <summary>Sets the status text of the overall progress bar.</summary>
     public void Report(string doing)
     {
         lock (_lock)
@@ -51,8 +51,8 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
         }
     }
 
-    // Writes the overall progress bar. More hosts than expected can start, so the total may grow. For example, removing one member also
-    // inspects the other hosts.
+    // Writes the overall progress bar. Its total grows if the cmdlet works on more hosts than expected. For example, removing one member
+    // also inspects the hosts of the other members.
     private void WriteParent()
     {
         int all = Math.Max(count, _started);

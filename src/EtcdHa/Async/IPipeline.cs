@@ -21,7 +21,7 @@ internal interface IPipeline
         }
     }
 
-    /// <summary>Writes a file as Get-Item does.</summary>
+    /// <summary>Writes a FileInfo object for the given path to the pipeline, as Get-Item does.</summary>
     void WriteFile(string path);
 
     void WriteError(ErrorRecord error);

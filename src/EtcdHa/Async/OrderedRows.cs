@@ -10,7 +10,8 @@ internal sealed class OrderedRows(IPipeline pipeline, int hosts)
     private readonly bool[] _ended = new bool[hosts];
     private int _turn;
 
-    /// <param name="host">The index of the host in the input.</param>
+    /// <summary>Writes a host's output object to the pipeline, or buffers the object until all earlier hosts are done.</summary>
+    /// <param name="host">The position of the host in the cmdlet's list of hosts.</param>
     public void Write(int host, object row)
     {
         lock (_waiting)
@@ -26,7 +27,7 @@ internal sealed class OrderedRows(IPipeline pipeline, int hosts)
         }
     }
 
-    /// <summary>Marks a host as done, and writes the buffered output of the hosts that follow it.</summary>
+    /// <summary>Marks a host as done. If later hosts were waiting for this host, writes their buffered output to the pipeline.</summary>
     public void End(int host)
     {
         lock (_waiting)

@@ -123,8 +123,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     [DoesNotReturn]
     public void ThrowTerminatingError(ErrorRecord error) => throw new TerminatingErrorException(error);
 
-    // Waits for the next PowerShell call from the asynchronous work. If the wait is long and the work reports no progress, shows a progress
-    // bar.
+    // Waits until the cmdlet's asynchronous code requests its next PowerShell call, such as WriteObject. Shows a generic progress bar if
+    // the wait is long and that code reports no progress.
     private Action? NextCall()
     {
         Action? call;
@@ -208,7 +208,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
             }
             catch (PipelineStoppedException)
             {
-                // Stop closing progress bars: a stopped pipeline accepts no more calls, and PowerShell clears the remaining bars itself.
+                // The pipeline was stopped and accepts no more calls, so leave the remaining progress bars open. PowerShell clears them
+                // itself.
                 break;
             }
         }

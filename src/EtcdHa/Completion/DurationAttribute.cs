@@ -11,7 +11,9 @@ public sealed class DurationAttribute(int minimumSeconds, int maximumSeconds) : 
 {
     private readonly bool _checksRange = true;
 
-    /// <summary>Accepts any duration, for a parameter that the topology rules validate.</summary>
+    /// <summary>
+    /// Accepts any duration without a range check. Use it for a parameter whose range is checked later, when the topology is validated.
+    /// </summary>
     public DurationAttribute() : this(0, 0) => _checksRange = false;
 
     private protected override bool BareIsSeconds => true;

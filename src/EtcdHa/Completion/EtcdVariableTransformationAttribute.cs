@@ -8,8 +8,8 @@ namespace EtcdHa.Completion;
 public sealed class EtcdVariableTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <summary>
-    /// Creates one environment variable from each entry of a hashtable. A hashtable with a <c>Name</c> key describes a single variable, and
-    /// is returned unchanged for PowerShell to convert. So is any other input.
+    /// Converts a hashtable of names and values to one environment variable per entry. Any other input is returned unchanged for PowerShell
+    /// to convert. That includes a hashtable with a <c>Name</c> key, which describes a single variable.
     /// </summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is IDictionary map && !map.Contains(nameof(EtcdEnvironmentVariable.Name))

@@ -10,8 +10,8 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class KubeletSettingAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Validates the hashtable and returns it unchanged.</summary>
-    /// <exception cref="ArgumentTransformationMetadataException">A field is reserved by EtcdHa or is not a valid field.</exception>
+    /// <summary>Validates a hashtable of KubeletConfiguration fields and returns it unchanged.</summary>
+    /// <exception cref="ArgumentTransformationMetadataException">A field is invalid or is reserved by EtcdHa.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         if (inputData.Unwrapped() is IDictionary fields)
@@ -29,7 +29,9 @@ public sealed class KubeletSettingAttribute : ArgumentTransformationAttribute
         return inputData;
     }
 
-    /// <summary>Returns the fields as the JSON object that a topology stores, or null if there are none.</summary>
+    /// <summary>
+    /// Converts a hashtable of KubeletConfiguration fields to the JSON text that a topology stores. Returns null if there are no fields.
+    /// </summary>
     internal static string? Text(IDictionary? fields) => fields is null or { Count: 0 } ? null : Node(fields)!.ToJsonString();
 
     private static JsonNode? Node(object? value) => value.Unwrapped() switch

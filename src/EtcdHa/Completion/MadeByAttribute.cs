@@ -45,7 +45,7 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
     internal static ArgumentTransformationMetadataException Refusal(Exception cause) => new(
         cause is EtcdHaException { RecommendedAction: { } action } ? $"{cause.Message.TrimEnd('.')}. {action}" : cause.Message, cause);
 
-    // Detect a missing mandatory parameter here, because PowerShell would prompt for it.
+    // Checks whether the hashtable lacks a mandatory parameter of the cmdlet. Without this check, PowerShell would prompt for the value.
     private static bool IsMissing(PropertyInfo parameter, IDictionary given)
     {
         string[] names = [parameter.Name, .. parameter.GetCustomAttribute<AliasAttribute>()?.AliasNames ?? []];

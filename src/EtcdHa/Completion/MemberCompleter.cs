@@ -35,7 +35,8 @@ public sealed class MemberCompleter : ValueCompleter
 
     private static string Location => (string)Evaluate("(Get-Location -PSProvider FileSystem).ProviderPath", "")!;
 
-    // Finds the topology at the start of the pipeline, as in "$topology | …" or "Import-EtcdTopology ./etcd.yaml | …".
+    // For tab completion, finds the topology in the first element of the pipeline, as in "$topology | …" or "Import-EtcdTopology
+    // ./etcd.yaml | …".
     private static object? First(CommandAst command) => (command.Parent as PipelineAst)?.PipelineElements[0] switch
     {
         CommandExpressionAst { Expression: VariableExpressionAst variable }

@@ -11,9 +11,9 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 {
-    // Maps each placeholder member to the error of the invalid input row that it replaces. PowerShell silently skips a piped object that it
-    // cannot bind, which would drop a member. An invalid row is therefore bound as a placeholder member, and the cmdlet gets the error from
-    // RefusalOf.
+    // PowerShell silently skips a piped object that it cannot bind, so an invalid input row would drop a member unnoticed. An invalid row
+    // is therefore converted to a placeholder member. This table stores the validation error of each placeholder, and the cmdlet reads the
+    // error with RefusalOf.
     private static readonly ConditionalWeakTable<EtcdMember, Exception> Refused = [];
 
     /// <summary>

@@ -18,7 +18,8 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
             return inputData;
         }
 
-        // New-EtcdSshTarget requires a host name, so pass a placeholder.
+        // New-EtcdSshTarget validates the hashtable. That cmdlet requires a host name, which shared SSH settings lack, so pass a
+        // placeholder.
         var parameters = new Hashtable(given) { [nameof(NewEtcdSshTargetCommand.HostName)] = "host" };
         var target = (EtcdSshTarget)MadeByAttribute.Create(typeof(NewEtcdSshTargetCommand), parameters);
         (string Name, object? Value)[] own =
@@ -29,8 +30,8 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
         ];
         return own.FirstOrDefault(o => o.Value is not null) is { Name: { } name }
             ? throw new ArgumentTransformationMetadataException(
-                $"{name} cannot be set for a whole topology. Set it in a member's SshTarget, or pass a secret to the cmdlet that "
-                + "connects.")
+                $"{name} cannot be set for a whole topology. Set it in a member's SshTarget. A password or passphrase can also be "
+                    + "passed to each cmdlet that connects to the hosts.")
             : new EtcdSshSettings(target);
     }
 }

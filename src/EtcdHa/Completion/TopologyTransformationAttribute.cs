@@ -21,13 +21,16 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     public bool SharesPosition { get; set; }
 
     /// <summary>
-    /// Whether the cmdlet's first positional argument may also be the path of a YAML file to write (see <see cref="SharesPosition"/>). If
-    /// so, the argument is recognized as a topology only by the file's content, not by its .yaml extension.
+    /// Whether the cmdlet's first positional argument can be either a topology file or the path of a YAML output file. If so, the .yaml
+    /// extension cannot distinguish the two, so the file's content decides whether it is a topology.
     /// </summary>
     public bool OtherIsYamlFile { get; set; }
 
-    /// <summary>Reads the topology file that a string or FileInfo names. PowerShell converts any other input.</summary>
-    /// <exception cref="ArgumentTransformationMetadataException">The file is not a topology, or the object is deserialized.</exception>
+    /// <summary>
+    /// Reads a topology file if the argument is a path (a string or FileInfo). Any other argument is left for PowerShell to convert.
+    /// </summary>
+    /// <exception cref="ArgumentTransformationMetadataException">The file is not a topology, or the argument is a deserialized object, for
+    /// example from a job or remoting.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         try

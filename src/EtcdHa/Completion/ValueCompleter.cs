@@ -6,7 +6,7 @@ namespace EtcdHa.Completion;
 /// <summary>The base class of completers for parameters with known values. If no value matches, PowerShell offers file names.</summary>
 public abstract class ValueCompleter : IArgumentCompleter
 {
-    /// <summary>Returns the values that start with the typed text.</summary>
+    /// <summary>Returns the tab completion values that start with the text that the user has typed.</summary>
     public IEnumerable<CompletionResult> CompleteArgument(
         string commandName, string parameterName, string wordToComplete, CommandAst commandAst, IDictionary fakeBoundParameters)
     {
@@ -25,6 +25,6 @@ public abstract class ValueCompleter : IArgumentCompleter
     /// </summary>
     private protected virtual string Typed(string word) => word;
 
-    /// <summary>Returns all values in display order, each with its tooltip.</summary>
+    /// <summary>Returns all tab completion values for the parameter, in display order, each with its tooltip.</summary>
     private protected abstract IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command);
 }

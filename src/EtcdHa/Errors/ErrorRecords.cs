@@ -73,8 +73,8 @@ internal static class ErrorRecords
 
         if (exception is ProcedureFailedException failed)
         {
-            // An operation can have several failures. Take the exception type and error ID from the first failure, so that scripts can
-            // catch it. Take the message from the whole operation, so that the operator sees every error and what was changed.
+            // An operation can fail with several errors. Use the exception type and error ID of the first error, so that scripts can catch
+            // that type. Use the operation's combined message, so that the operator sees every error and what was changed.
             (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
             ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";

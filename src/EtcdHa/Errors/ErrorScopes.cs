@@ -8,8 +8,8 @@ internal static class ErrorScopes
     /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
     public static void Terminate(this Cmdlet cmdlet, ErrorRecord error)
     {
-        // A terminating error ignores -ErrorAction Stop and ends only the current statement. To stop the whole script, first write the
-        // error as a non-terminating error, to which -ErrorAction Stop does apply.
+        // With -ErrorAction Stop, write the error as a non-terminating error first, because PowerShell then stops the whole script.
+        // ThrowTerminatingError alone ignores -ErrorAction Stop and ends only the current statement.
         if (cmdlet is PSCmdlet command && command.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction") is ActionPreference.Stop)
         {
             cmdlet.WriteError(error);

@@ -178,7 +178,7 @@ public sealed class CertificateRequestTests : IDisposable
         Assert.Equal("CertificateRequestNotFound", Refused(_staging.CaCertificatePath).ErrorId);
         EtcdCertificateException error = Refused(bare);
         Assert.Equal(("CertificateRejected", (object)bare), (error.ErrorId, error.Subject));
-        Assert.Contains("the certificate etcd/server of infra0: SAN missing: DNS infra0, DNS localhost, IP 10.0.0.6, IP 127.0.0.1, IP ::1", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the etcd/server certificate of member infra0: SAN missing: DNS infra0, DNS localhost, IP 10.0.0.6, IP 127.0.0.1, IP ::1", error.Message, StringComparison.Ordinal);
         Assert.Contains(requests[0].Path, error.RecommendedAction, StringComparison.Ordinal);
 
         Assert.Contains("expired on", Refused(valid, Now.AddDays(60)).Message, StringComparison.Ordinal);

@@ -52,7 +52,7 @@ internal static partial class ConnectionFault
         string? fault = isRefusal && credentials is not null ? CertificateFault.OfClient(credentials, now) : null;
         string message = failure switch
         {
-            _ when fault is not null => $"server refused the client certificate{alert}: it {fault}",
+            _ when fault is not null => $"server refused the client certificate{alert}: the certificate {fault}",
             TlsFailure.TimedOut => $"{TooLate} (TLS handshake)",
             TlsFailure.NotTls => "server did not answer with TLS",
             TlsFailure.CertificateRefused when credentials is null => $"server requires a client certificate{alert}",

@@ -81,7 +81,7 @@ internal sealed class EtcdClientCredentials : IDisposable
     /// loaded, as in PowerShell remoting, an SSH login with a key, and some scheduled tasks.</summary>
     internal static X509Certificate2 ImportIntoKeyStore(Func<X509KeyStorageFlags, X509Certificate2> import)
     {
-        // Without PersistKeySet, Windows deletes the key when the certificate is disposed.
+        // The PersistKeySet flag is omitted on purpose, so that Windows deletes the imported private key when the certificate is disposed.
         try
         {
             return import(X509KeyStorageFlags.UserKeySet);
@@ -92,7 +92,10 @@ internal sealed class EtcdClientCredentials : IDisposable
         }
     }
 
-    /// <summary>Distinguishes a wrong key from a failure of the operating system. .NET throws the same exceptions for both.</summary>
+    /// <summary>
+    /// Creates the error for a client private key that could not be loaded. .NET throws the same exceptions for an invalid key and for a
+    /// failure of the operating system, so this method checks the key to find out which happened.
+    /// </summary>
     internal static EtcdCertificateException KeyError(Exception error, X509Certificate2 certificate, ReadOnlySpan<char> keyPem)
     {
         using PrivateKey? key = error is NotSupportedException ? null : PrivateKey.TryRead(keyPem, out _);

@@ -26,6 +26,6 @@ internal sealed record EtcdEndpoint
     /// <summary>Returns the URL as etcdctl prints it, without a trailing slash.</summary>
     public override string ToString() => ClientUrl.GetLeftPart(UriPartial.Authority);
 
-    /// <summary>The host without an IPv6 address's brackets.</summary>
+    /// <summary>The host name or IP address in the client URL. An IPv6 address has no brackets.</summary>
     internal string Host => ClientUrl.IdnHost.Trim('[', ']');
 }

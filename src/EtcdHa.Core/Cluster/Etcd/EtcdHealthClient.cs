@@ -228,8 +228,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Returns the member's status. If the health check's read is slow, the status is requested again shortly before the timeout. The first
-    /// status may be outdated, because a leader that has lost its followers steps down only after an election timeout.
+    /// Requests the member's status during a health check. If the health check is slow, the status is requested a second time shortly
+    /// before the timeout, because the first status may be outdated by then. For example, a leader that has lost its followers still
+    /// reports itself as leader until an election timeout has passed.
     /// </summary>
     private static async Task<StatusResponse?> LatestStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)

@@ -11,7 +11,8 @@ internal static class EtcdHealthText
     private static readonly string[] SizeUnits = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 
     /// <summary>
-    /// Returns the line of <c>etcdctl endpoint health -w simple</c>. The error may deliberately be more detailed than etcdctl's.
+    /// Formats a health result as one line, like <c>etcdctl endpoint health -w simple</c>. The error text may be more detailed than
+    /// etcdctl's.
     /// </summary>
     public static string Simple(EtcdEndpointHealth row) => row.Healthy
         ? $"{row.Endpoint} is healthy: successfully committed proposal: took = {Duration(row.Took)}"

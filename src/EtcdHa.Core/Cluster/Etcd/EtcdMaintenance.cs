@@ -52,8 +52,8 @@ internal static class EtcdMaintenance
     public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
         EtcdError.DatabaseSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
-            // The maximum number of key prefixes to count. Kubernetes uses about 100 prefixes, so a database with many more does not
-            // organize its keys by prefix.
+            // The maximum number of etcd key prefixes to count. Kubernetes uses about 100 prefixes. A database that exceeds this limit does
+            // not organize its keys by prefix, so counting more would not be useful.
             const int Most = 1000;
             List<(string Prefix, long Keys)> found = [];
             ByteString all = ByteString.CopyFrom(0);
@@ -64,8 +64,8 @@ internal static class EtcdMaintenance
                 int end = text.IndexOf('/', Math.Min(text.Length, text.IndexOf('/', Math.Min(text.Length, 1)) + 1));
                 string prefix = end > 0 ? text[..end] : text;
 
-                // Compute the first key after all keys with this prefix. Appending '0' does that, because '0' sorts directly after '/'. If
-                // the key has no prefix, append a zero byte to skip only that key.
+                // Compute where the next search starts: just after all etcd keys under "prefix/". That position is "prefix0", because '0'
+                // sorts directly after '/'. For a key without a prefix, append a zero byte, which skips only that key.
                 from = end > 0 ? ByteString.CopyFromUtf8(prefix + "0") : ByteString.CopyFrom([.. key.Span, 0]);
                 var count = new RangeRequest { Key = key, RangeEnd = from, CountOnly = true, Serializable = true };
                 found.Add((prefix, (await connection.Kv.RangeAsync(count, cancellationToken: limit)).Count));
@@ -109,7 +109,7 @@ internal static class EtcdMaintenance
         catch (RpcException e)
             when (e.StatusCode == StatusCode.OutOfRange && e.Status.Detail.Contains("compacted", StringComparison.Ordinal))
         {
-            // The API server or an earlier EtcdHa command has already compacted this revision, so there is nothing left to do.
+            // Ignore the error: the API server or an earlier EtcdHa command has already compacted etcd's history up to this revision.
         }
 
         return revision;

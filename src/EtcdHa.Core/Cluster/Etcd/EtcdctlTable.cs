@@ -19,6 +19,6 @@ internal static class EtcdctlTable
 
     private static string Row(IEnumerable<string> cells) => $"| {string.Join(" | ", cells)} |";
 
-    // If the padding is odd, the extra space goes to the right, as in tablewriter's Pad.
+    // Centers text in a table cell. If the spaces cannot be split evenly, the extra space goes to the right, as in etcdctl's tables.
     private static string Centred(string text, int width) => text.PadLeft(text.Length + ((width - text.Length) / 2)).PadRight(width);
 }

@@ -56,8 +56,8 @@ internal sealed class HealthProbe(
         EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no https client URL");
         foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
         {
-            // Query the URL through all hosts in parallel, so that one unresponsive host does not delay the others. Return the first
-            // response that has the expected member ID, without waiting for the rest.
+            // Query the member's client URL through the SSH tunnels of all hosts in parallel, so that one unresponsive host causes no
+            // delay. Return the first response that has the expected member ID.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
             List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)

@@ -29,7 +29,8 @@ internal static class ServedCertificate
                 shown = string.Concat(all.DistinctBy(c => c.Thumbprint).Select(c => c.ExportCertificatePem() + "\n"));
                 return true;
             },
-            // In TLS 1.2 the server refuses a client without a certificate before the validation callback runs.
+            // Capture the server's certificate in this callback too. In TLS 1.2, the server refuses a client without a certificate before
+            // the validation callback runs, so that callback may never see the server's certificate.
             LocalCertificateSelectionCallback = (_, _, _, certificate, _) =>
             {
                 shown ??= (certificate as X509Certificate2)?.ExportCertificatePem();

@@ -3,7 +3,7 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <summary>Why a TLS connection failed.</summary>
 internal enum TlsFailure
 {
-    /// <summary>The time limit expired.</summary>
+    /// <summary>The TLS connection timed out.</summary>
     TimedOut,
 
     /// <summary>The server responded with a protocol other than TLS.</summary>
@@ -19,7 +19,7 @@ internal enum TlsFailure
     /// </summary>
     ClosedAfterCertificate,
 
-    /// <summary>The server sent an alert that is not about the client certificate.</summary>
+    /// <summary>The server sent a TLS alert for a reason other than the client certificate.</summary>
     OtherAlert,
 
     /// <summary>The server disconnected before it received the client certificate.</summary>

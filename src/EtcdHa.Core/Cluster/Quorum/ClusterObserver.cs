@@ -6,16 +6,17 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Builds the <see cref="ClusterView"/> of a running cluster. It queries all members, and their hosts where needed, and tracks how long the
-/// cluster's state has been unchanged.
+/// Observes the state of a running cluster and returns it as a <see cref="ClusterView"/>. The observer queries all members, and inspects
+/// their hosts where needed. It also tracks how long the cluster's state has been unchanged.
 /// </summary>
-/// <param name="hosts">Null to inspect no hosts. The state of a member that does not respond then stays unknown.</param>
-/// <param name="hostTime">The timeout for a host query; by default 5 s, as for a member. A slower SSH login continues in the background,
-/// and the next observation uses it.</param>
+/// <param name="hosts">The SSH sessions to the hosts. If null, no host is inspected, and the state of an unresponsive member stays
+/// unknown.</param>
+/// <param name="hostTime">The timeout for inspecting a host; 5 s by default. If the SSH login takes longer, it continues in the background,
+/// and the next observation uses that connection.</param>
 internal sealed class ClusterObserver(
     EtcdTopology topology, IEtcdClusterClient health, ClusterHosts? hosts, TimeProvider clock, TimeSpan? hostTime = null)
 {
-    // A member list that is empty or longer than this is treated as invalid.
+    // The maximum number of members that is accepted in a member list from etcd. A longer or empty list is treated as invalid.
     private const int MaxMembers = 64;
 
     private static readonly TimeSpan PromptResponseTime = TimeSpan.FromSeconds(1);
@@ -23,7 +24,7 @@ internal sealed class ClusterObserver(
     private readonly TimeSpan _hostTime = hostTime ?? EtcdHealthClient.DefaultCommandTimeout;
     private (ClusterView View, long At)? _last;
 
-    /// <summary>Discards the last observation, so that the stability period starts again at the next observation.</summary>
+    /// <summary>Forgets the last observed cluster state. This restarts the measurement of how long the cluster has been stable.</summary>
     public void Reset() => _last = null;
 
     /// <summary>
@@ -32,8 +33,9 @@ internal sealed class ClusterObserver(
     /// </summary>
     public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
 
-    /// <param name="disrupted">The members whose hosts are always inspected. Other hosts are inspected only if a member does not respond
-    /// promptly.</param>
+    /// <summary>Queries all members and returns the current state of the cluster.</summary>
+    /// <param name="disrupted">The members that are about to be stopped or restarted. Their hosts are always inspected. The other hosts are
+    /// inspected only if a member does not respond promptly.</param>
     public async Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> disrupted, CancellationToken cancellationToken)
     {
         long at = clock.GetTimestamp();
@@ -99,9 +101,9 @@ internal sealed class ClusterObserver(
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
     ];
 
-    // Finds the topology member for an entry of etcd's member list. The criteria, in order, are: the peer URL, the name, the endpoint that
-    // responds with the entry's member ID, and etcd's --name flag on each host. Two endpoints that report the same member ID count as one
-    // member.
+    // Finds the topology member that corresponds to an entry of etcd's member list. The method compares peer URLs first, then names. If
+    // neither matches, it looks for the member whose endpoint reports the entry's member ID, and finally for a host whose etcd has the
+    // entry's name in its --name flag. Two endpoints that report the same member ID count as one member.
     private async Task<EtcdQuorumMember> OfListAsync(
         EtcdClusterMember entry, IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId,
         CancellationToken cancellationToken)
@@ -113,7 +115,8 @@ internal sealed class ClusterObserver(
             ?? topology.Members.FirstOrDefault(m => seen.GetValueOrDefault(m.Name)?.Settings?["name"] == entry.Name);
         EtcdEndpointHealth? row = own ?? rows.FirstOrDefault(r => r.Member == member && r.MemberId is null);
 
-        // A member whose address is changing responds at its old client URL until it restarts.
+        // Also try the client URL from etcd's member list. While a member's address is being changed, the member still responds at that old
+        // URL until it restarts.
         if (row?.MemberId is null && entry.ClientUrls.Count > 0
             && (row is null || !entry.ClientUrls.Contains(row.Member!.ClientUrl(topology))))
         {
@@ -169,7 +172,8 @@ internal sealed class ClusterObserver(
         };
     }
 
-    // A host that cannot be inspected is left out of the view. The quorum guard treats the unknown state as unsafe.
+    // Inspects etcd on the hosts of the given members. A host that cannot be inspected gets no result, and the quorum guard treats such a
+    // host as unsafe.
     private Task ObserveHostAsync(
         IEnumerable<EtcdMember> members, ConcurrentDictionary<string, HostEtcd> seen, CancellationToken cancellationToken)
         => hosts is null ? Task.CompletedTask : Task.WhenAll(members.Select(async member =>

@@ -43,9 +43,11 @@ internal sealed record ClusterView
     public bool IsNothingRunning => Quorum is { IsMemberListKnown: false, Serving: 0, Unknown: 0 }
         && Quorum.Topology.Members.All(IsDown);
 
-    /// <summary>Checks whether the quorum has been lost for longer than an election or a brief overload would explain.</summary>
-    /// <param name="stabilityPeriod">How long the quorum must have been lost. If enough voters for a quorum may still be running, the
-    /// quorum must have been lost for six times as long.</param>
+    /// <summary>
+    /// Checks whether the cluster has been without a quorum for longer than an election or a brief overload would explain.
+    /// </summary>
+    /// <param name="stabilityPeriod">The minimum time without a quorum. This time is multiplied by six if enough voters for a quorum may
+    /// still be running.</param>
     public bool IsQuorumLost(TimeSpan stabilityPeriod)
         => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
 
@@ -88,9 +90,12 @@ internal sealed record ClusterView
         },
     };
 
-    /// <summary>Returns this view with <see cref="StableFor"/> and <see cref="LostFor"/> continued from the previous view.</summary>
-    /// <param name="earlier">The previous view; null if this is the first.</param>
-    /// <param name="passed">The time between the two views.</param>
+    /// <summary>
+    /// Returns a copy of this cluster observation with <see cref="StableFor"/> and <see cref="LostFor"/> set. Each duration grows from its
+    /// previous value, or resets to zero if the cluster's state has changed.
+    /// </summary>
+    /// <param name="earlier">The previous observation; null if there is none.</param>
+    /// <param name="passed">The time between the two observations.</param>
     public ClusterView After(ClusterView? earlier, TimeSpan passed) => earlier is null ? this : this with
     {
         StableFor = HasSameLeaderAs(earlier) && Serving.SetEquals(earlier.Serving) ? earlier.StableFor + passed : TimeSpan.Zero,

@@ -24,7 +24,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(60);
 
-    // The time at which each member's host was last checked for a back-off, by member name; null once the back-off has been cleared.
+    // The time at which each member's host was last checked for a kubelet crash back-off of etcd, by member name; null once the back-off
+    // has been cleared.
     private readonly ConcurrentDictionary<string, long?> _checkedAt = new(StringComparer.Ordinal);
 
     /// <summary>The length of the last back-off that the kubelet reported for etcd, such as <c>5m0s</c>; empty if there is none.</summary>

@@ -60,7 +60,8 @@ internal static class DataComparison
     }
 
     /// <summary>
-    /// Runs <see cref="CheckAsync"/> only if all members run the same etcd version, because different versions compute different hashes.
+    /// Compares the members' data with <see cref="CheckAsync"/>. Does nothing if the members run different etcd versions, because different
+    /// versions compute different hashes for the same data.
     /// </summary>
     public static Task CheckOfOneVersionAsync(
         IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
@@ -119,9 +120,9 @@ internal static class DataComparison
         };
     }
 
-    // Finds members that do not receive new revisions, for example because they form a separate, empty cluster with the same cluster ID.
-    // Comparing hashes can miss such members, because their hashes at the lowest revision can still match. A member counts as behind only
-    // if it still lacks a revision after a linearizable read, which brings a working member up to date.
+    // Finds members that do not receive new etcd revisions, for example because they form a separate, empty cluster with the same cluster
+    // ID. The hash comparison can miss such members, because it compares only the data up to a revision that all members have. To rule out
+    // normal lag, a member is reported only if it is still behind after a linearizable read.
     private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
         IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
         CancellationToken cancellationToken)
@@ -140,8 +141,8 @@ internal static class DataComparison
                 .Select(r => r.Name),
         ];
 
-        // If at least half of the members lack the latest revisions, report NoMajority. Do not mark an up-to-date member as inconsistent,
-        // because it may hold the only good copy of the data.
+        // If at least half of the members lack the latest revisions, report the state NoMajority for every member. The up-to-date members
+        // must not be reported as Inconsistent, because they may hold the only good copy of the data.
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
         return behind.Length == 0 ? rows
             : [.. rows.Select(r => r.Hash is null ? r

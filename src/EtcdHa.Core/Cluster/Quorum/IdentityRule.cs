@@ -27,7 +27,8 @@ internal static class IdentityRule
         EtcdCommandLine then = pod.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]);
         EtcdQuorumMember? entry = view is { Quorum.IsMemberListKnown: true } ? view.Find(member) : null;
 
-        // An unhealthy member may switch back to a data directory that holds its own data. This allows a bad manifest to be rolled back.
+        // Allow an unhealthy member to change its data directory if the new directory already holds this member's data. Otherwise, a
+        // manifest with a wrong data directory could not be rolled back.
         bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.ServingState != EtcdServingState.Serving;
 
         // A member may be renamed if it keeps its data and its peer URL, and no other member has the new name.

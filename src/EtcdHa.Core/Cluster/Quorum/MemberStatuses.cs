@@ -85,8 +85,9 @@ internal static class MemberStatuses
         };
     }
 
-    // Determines who owns the data on a host. Compare with the IDs of the running cluster where they are known. The IDs computed from the
-    // topology are only a fallback, because they are wrong for members that joined later.
+    // Determines which member and cluster the etcd data on a host belongs to. The IDs in the data are compared with the IDs that the
+    // running cluster reports. IDs computed from the topology are only a fallback, because they are wrong for members that were added after
+    // bootstrap.
     private static EtcdDataOwner OwnerOf(HostEtcd host, string? memberId, string? clusterId)
         => host.DataIds is not { } ids ? host.Data.Owner
             : clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId ? EtcdDataOwner.AnotherCluster

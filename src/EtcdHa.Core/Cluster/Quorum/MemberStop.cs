@@ -31,8 +31,8 @@ internal static class MemberStop
             return;
         }
 
-        // Do not stop a member that Start-EtcdMember would refuse to start again. The exception is a data file system that is not mounted,
-        // because the operator may need to stop the member to mount it.
+        // Do not stop a member that Start-EtcdMember would refuse to start again. However, allow the stop if the data directory's file
+        // system is not mounted, because the operator may need to stop etcd to mount that file system.
         if (NextStartRule.Refusal(session.HostName, topology, member, now with { MissingMount = null, Own = [] }) is { } refusal)
         {
             throw refusal;

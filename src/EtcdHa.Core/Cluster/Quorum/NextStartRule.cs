@@ -11,10 +11,12 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal static class NextStartRule
 {
-    /// <summary>The signature of <see cref="Refusal"/> and of the individual checks.</summary>
+    /// <summary>A check of whether a member can safely start. It returns an error, or null if the start is safe.</summary>
     public delegate EtcdHostException? Check(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host);
 
-    /// <summary>Runs all checks for a member that starts with the manifest that is on its host.</summary>
+    /// <summary>
+    /// Checks whether a member can safely start with the manifest that is currently on its host. Returns the first error, or null.
+    /// </summary>
     public static EtcdHostException? Refusal(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => WithNewManifest(hostName, topology, member, host)
             ?? Mismatch(hostName, topology, member, OtherDirectory(topology, host))
@@ -33,7 +35,10 @@ internal static class NextStartRule
     public static EtcdHostException? DataUnavailable(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => DataElsewhere(hostName, topology, member, host) ?? NotMounted(hostName, topology, member, host);
 
-    /// <summary>Runs the checks for removing a member from its host.</summary>
+    /// <summary>
+    /// Checks whether a member can safely be uninstalled. Returns an error if the host is a Kubernetes node, or if the member's data is
+    /// outside the topology's data directory.
+    /// </summary>
     public static EtcdHostException? ForRemoval(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesKubelet(hostName, topology, member, host) ?? DataElsewhere(hostName, topology, member, host);
 
@@ -49,8 +54,8 @@ internal static class NextStartRule
             return isEmpty ? null : Mismatch(hostName, topology, member, other);
         }
 
-        // Report that the running etcd uses a database outside the data directory, unless a file system is not mounted. NotMounted reports
-        // that case with its real cause.
+        // Return an error if the running etcd uses a database outside the data directory. Skip this error if the data's file system is not
+        // mounted, because the NotMounted check then reports a more accurate error.
         return host.MissingMount is null && host.Own.FirstOrDefault(p => p.HoldsOtherData) is { } etcd
             ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDirectory) { Subject = member }
             : null;

@@ -257,8 +257,8 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // Remove the stopped member quickly, because it counts toward the quorum size until then. So use a short timeout, and do not wait
-        // again for the cluster to stay healthy for a while.
+        // A stopped member still counts toward the quorum size until it is removed, so remove it quickly. Use a short health timeout, and
+        // skip the usual wait for the cluster to stay healthy.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -311,8 +311,8 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Replace a host's CA file only if the member passes a health check that uses the new CA. That proves that the member already runs
-        // with the new CA, and that only the file on its host is wrong.
+        // Replace the CA certificate on a host only if the member passes a health check that uses the staging folder's CA. A passed check
+        // proves that the running etcd already uses that CA, so the replacement only corrects a wrong file.
         if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
@@ -343,8 +343,8 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // The v2 data check needs the etcdutl of etcd 3.5. Take it from the new manifest's image if that is 3.5, and otherwise from the old
-        // manifest's image.
+        // Only the etcdutl of etcd 3.5 can check for data from the etcd v2 API. Use the etcdutl in the new manifest's image if that image
+        // has etcd 3.5. Otherwise, use the old manifest's image.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -353,8 +353,8 @@ internal sealed class QuorumGuard(
             return;
         }
 
-        // If the member turns out to have etcd v2 data, it is started again with its old manifest. So verify, before stopping the member,
-        // that starting it with that manifest is safe.
+        // The member is stopped for the etcd v2 data check, and is started with its old manifest if v2 data is found. Before stopping the
+        // member, verify that such a start would be safe.
         EtcdMember member = permit.Member;
         if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
         {
@@ -403,8 +403,8 @@ internal sealed class QuorumGuard(
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // Clear the kubelet's CrashLoopBackOff delay now, so that etcd starts at once. The code below that waits for etcd also clears
-            // the delay, but that code may be skipped if the cluster has no quorum.
+            // Clear the kubelet's CrashLoopBackOff delay now, so that etcd starts at once. Waiting for etcd below would also clear the
+            // delay, but that wait may be skipped if the cluster has no quorum.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -568,7 +568,8 @@ internal sealed class QuorumGuard(
 
     private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.PollInterval);
 
-    // Returns the pause before the next poll. The first polls use a quarter of the normal interval, because most waits end quickly.
+    // Returns the pause before the cluster is polled again. Early in a wait, the pause is a quarter of the poll interval, because most
+    // waits end quickly.
     private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
     // Returns the pause before the next poll. The pause is shortened if the cluster will have been healthy for the required stability
@@ -598,9 +599,8 @@ internal sealed class QuorumGuard(
         bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
-    // Used while all members are changed in parallel after a quorum loss. Returns true if the quorum is back and this member may be
-    // healthy, in which case the member must not be restarted now. Each call creates its own ClusterObserver, because calls run
-    // concurrently.
+    // Checks whether the cluster has regained its quorum and may depend on this member, which must then not be restarted. This check runs
+    // while all members are changed in parallel after a quorum loss. Each call therefore creates its own ClusterObserver.
     private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
@@ -713,7 +713,8 @@ internal sealed class QuorumGuard(
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
             {
-                // The old etcd process is still running, so restoring the old manifest causes no restart and is safe.
+                // The etcd process from before the manifest change is still running. Restoring the old manifest therefore restarts nothing
+                // and is safe.
                 return true;
             }
 

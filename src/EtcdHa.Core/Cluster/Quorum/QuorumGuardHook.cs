@@ -28,8 +28,8 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Save the state of etcd on the host. The state is queried again just before a change that stops or restarts etcd, unless the host had
-    // no etcd process, manifest or data.
+    // Remember the state of etcd from the first inspection of the host. If the host had an etcd process, manifest or data, the state is
+    // queried again just before any change that stops or restarts etcd.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)

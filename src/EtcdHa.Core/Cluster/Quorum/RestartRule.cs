@@ -30,8 +30,8 @@ internal static class RestartRule
             return null;
         }
 
-        // Refuse to start an etcd minor version that is older than the version of the stored data, but only if the data's version is
-        // certain. If a member has not reported its version, the data may still be in the older format.
+        // Refuse to start an etcd minor version that is too old to read the stored data. Skip this check if the data's version is uncertain
+        // because a member has not reported its version. The older etcd may then still be able to read the data.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)

@@ -12,7 +12,8 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
 {
     private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(10);
 
-    /// <param name="maxAge">The maximum age of the etcd log lines to quote.</param>
+    /// <summary>Returns one text that explains why each unhealthy member is unhealthy.</summary>
+    /// <param name="maxAge">The maximum age of the etcd log lines that the explanation quotes.</param>
     public async Task<string> OfAsync(
         EtcdTopology topology, IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken, TimeSpan? maxAge = null)
         => string.Join("; ", await Task.WhenAll(rows.Where(r => !r.Healthy).Select(async row =>

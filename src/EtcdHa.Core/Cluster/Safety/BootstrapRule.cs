@@ -6,15 +6,17 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <summary>A cluster is bootstrapped once. After that, only a restore may start members that have no data.</summary>
 internal static class BootstrapRule
 {
-    /// <summary>Refuses a command while members without data could form a quorum. They would elect a leader with an empty log, and
-    /// clients would get an empty cluster with the same ID and valid certificates.</summary>
+    /// <summary>
+    /// Returns an error if the command could start enough members without data to form a quorum. Those members would elect a leader with an
+    /// empty log. Clients would then see an empty cluster that has the same ID and valid certificates as the real one.
+    /// </summary>
     public static EtcdHaException? OfQuorum(ClusterFacts facts, ChangeRequest request)
     {
         InspectedHost[] empty = [.. facts.WithoutData];
         InspectedHost[] startable = request.Operation switch
         {
-            // These commands write no manifest, so they cannot start etcd on a host that has none. They can, however, fix the problem that
-            // keeps an existing manifest from starting. So consider only hosts that have a manifest or a running etcd.
+            // The following commands write no manifest, so they cannot start etcd on a host without one. But they can fix a problem that
+            // has kept an existing manifest from starting. So count only the hosts that have a manifest or a running etcd.
             CopyFiles or ReplaceFiles or ConfigureKubelet or RenewCertificates => [.. empty.Where(h => h.Etcd.MayRun)],
             Stop when request.Targets.All(target => empty.Any(h => h.Member == target)) => [],
             AddMember or RemoveMember or RepairMember when facts.MemberList is not null => [],
@@ -31,12 +33,14 @@ internal static class BootstrapRule
             ?? new EtcdClusterException(EtcdError.BootstrapRefused, facts.ClusterId, names, facts.Staged.Path) { Subject = facts.Topology };
     }
 
-    /// <summary>Refuses to write the manifest of a member that has lost its data. Raft requires a member to remember its votes and its
-    /// log, so such a member must be removed and added again with a new ID.</summary>
+    /// <summary>
+    /// Returns an error if the command would install the manifest of a member that has lost its data. Raft requires a member to remember
+    /// its votes and its log, so such a member must be removed and added again with a new ID.
+    /// </summary>
     public static EtcdHaException? OfMember(ClusterFacts facts, ChangeRequest request)
     {
-        // A member that has never started has no data to lose, so skip it. Such a member has no client URLs in etcd's member list, because
-        // a member publishes them at its first start.
+        // Find a target member that has lost its data. Skip members that have never started, because they had no data to lose. Such members
+        // are recognized by their missing client URLs in etcd's member list.
         InspectedHost? lost = facts.WithoutData.FirstOrDefault(
             h => request.IsTarget(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         return facts.IsBootstrapped && request.Operation is Install && lost is not null
@@ -50,9 +54,9 @@ internal static class BootstrapRule
     private static EtcdHostException? NotMounted(IEnumerable<InspectedHost> hosts)
         => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
-    // Checks whether this host's manifest could bootstrap a new cluster together with other hosts that have no etcd data. The manifest of
-    // an original member does not list members that were added later. It may therefore reach a quorum with fewer members than the current
-    // cluster needs.
+    // Checks whether the hosts without etcd data form a quorum of the --initial-cluster list in this host's manifest. If so, they could
+    // bootstrap a new, empty cluster. That list omits members that were added later, so its quorum can be smaller than the current
+    // cluster's quorum.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
     {
         if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] != InitialClusterState.New)

@@ -11,14 +11,15 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// <summary>How a host is related to the topology's cluster.</summary>
 internal enum HostRole
 {
-    /// <summary>The host has data of the cluster.</summary>
+    /// <summary>The host has etcd data that belongs to the topology's cluster.</summary>
     Member,
 
-    /// <summary>The host has no readable data.</summary>
+    /// <summary>The host has no readable etcd data.</summary>
     Empty,
 
     /// <summary>
-    /// The host's data has a different cluster ID, but no other cluster uses the host. For example, the host missed a restore.
+    /// The host has leftover etcd data: the data has a different cluster ID, but no other cluster is using the host. This happens, for
+    /// example, if the host was unreachable while the cluster was restored.
     /// </summary>
     Leftover,
 
@@ -39,7 +40,7 @@ internal sealed record StagedFacts(string Path)
     /// </summary>
     public EtcdTopology? Topology { get; init; }
 
-    /// <summary>Whether the folder has the files of an unfinished CA rotation.</summary>
+    /// <summary>Whether the staging folder contains the files of an unfinished CA rotation.</summary>
     public bool IsRotatingCa { get; init; }
 
     public PlacedCertificate? Ca { get; init; }
@@ -58,7 +59,7 @@ internal sealed record StagedFacts(string Path)
 /// <param name="Hosts">The hosts that could be inspected.</param>
 internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
 {
-    /// <summary>The ID of the cluster that has a quorum on these hosts; null if none has.</summary>
+    /// <summary>The ID of the etcd cluster that is running with a quorum on the topology's hosts; null if there is no quorum.</summary>
     public string? RunningClusterId { get; init; }
 
     /// <summary>The running cluster's member list; null without a quorum.</summary>
@@ -142,8 +143,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         ? HasToken(host) || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
         : host.Etcd.Settings?["name"] == host.Member.Name);
 
-    // Checks whether the host's etcd has the topology's initial-cluster-token. The token does not change when members are added or removed,
-    // so it identifies the cluster even if the cluster ID can no longer be computed.
+    // Checks whether etcd on the host is configured with the topology's initial-cluster-token. The token identifies the cluster even after
+    // members were added or removed, when the cluster ID can no longer be computed from the topology.
     private bool HasToken(InspectedHost host) => host.Etcd.Settings is EtcdCommandLine settings
         && settings[MemberArguments.InitialClusterToken] == Topology.InitialClusterToken
         && (EtcdIds.AreUnique(Topology) || (settings["name"] == host.Member.Name && TrustsStagedCa(host) != false));

@@ -31,7 +31,7 @@ internal enum ClusterOperation
     /// </summary>
     Operate,
 
-    /// <summary>Stops or uninstalls some members.</summary>
+    /// <summary>A command that stops or uninstalls individual members.</summary>
     Stop,
 
     UninstallCluster,

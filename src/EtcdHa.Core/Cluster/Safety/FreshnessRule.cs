@@ -69,9 +69,9 @@ internal static class FreshnessRule
             : [];
     }
 
-    // Compares the staging folder's certificates with those on all hosts, not only on the hosts that the command changes. The host of a
-    // member under repair has no newer certificate. If only that host were checked, an outdated staging folder would go unnoticed, and the
-    // member would get an outdated key.
+    // Detects an outdated staging folder by comparing its certificates with the certificates on all hosts. Checking only the hosts that the
+    // command changes is not enough. For example, the host of a member under repair has no newer certificate to compare with, so that
+    // member would get an outdated key from the staging folder.
     private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
     {
         bool issuesNewOnes = operation is RenewCertificates or RotateCa;
@@ -94,9 +94,9 @@ internal static class FreshnessRule
                 || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // Finds settings that someone else changed on the hosts. The staging folder has a copy of the topology that was last applied. If a
-    // setting is the same in the given topology and in that copy, but differs on a host, then someone else changed it. If a setting differs
-    // from the copy, the user edited it, so it is not reported.
+    // Finds settings that someone else changed on the hosts. A setting is reported if its value on a host differs from the topology,
+    // although the operator has not edited that setting. The operator's edits are detected by comparing the topology with the last applied
+    // topology, which the staging folder stores.
     private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
@@ -127,13 +127,13 @@ internal static class FreshnessRule
     {
         Auxiliary or Restore => [],
 
-        // For membership changes, check only the member names here. These commands compare the peer URLs themselves, because a peer URL may
-        // differ when they resume an interrupted change.
+        // For commands that change the membership, compare only the member names in etcd's member list with the topology. These commands
+        // check the peer URLs themselves, because an interrupted membership change may have left a different peer URL.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
             .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
-        // The commands below do not write a member list to the hosts. So only the members that they work on must have the same name and
-        // address as in the topology.
+        // The commands below do not write a member list to the hosts, so an outdated topology is acceptable. Only the members that such a
+        // command targets must have the same name and address in etcd's member list and in the topology.
         Operate or Stop or UninstallCluster or ConfigureKubelet
             => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
         _ => MemberDifferences(facts),

@@ -20,8 +20,8 @@ internal static class HostIdentityRule
     private static EtcdHostException? OfTarget(ClusterFacts facts, ClusterOperation operation, InspectedHost host)
         => facts.RoleOf(host) switch
         {
-            // A host that now belongs to another cluster blocks every command except Remove-EtcdMember and Repair-EtcdMember. These two
-            // cmdlets fix that problem by changing the member list, and must not connect to the host.
+            // If a member's host now belongs to another cluster, refuse every command except Remove-EtcdMember and Repair-EtcdMember. These
+            // two cmdlets are allowed because they fix the problem by changing etcd's member list. They must not connect to that host.
             HostRole.Foreign => operation is RemoveMember or RepairMember ? null : OfForeignHost(facts, host),
             HostRole.Leftover when host.IsInstalled
                 && operation is not (Auxiliary or Stop or UninstallCluster or RemoveMember or RepairMember or Restore)

@@ -9,9 +9,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>What the safety rules need to know about the host at a member's address.</summary>
-/// <param name="Certificates">The CA file and the leaf certificates, by kubeadm's base name.</param>
-/// <param name="Operations">For each unfinished operation that the host has a record of, the command that finishes it.</param>
+/// <summary>The state of a member's host, as input for the safety checks that run before a change.</summary>
+/// <param name="Certificates">The CA certificate and the leaf certificates, keyed by kubeadm's file name without extension.</param>
+/// <param name="Operations">The unfinished operations that are recorded on the host, each with the command that finishes it.</param>
 internal sealed partial record InspectedHost(
     EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreRecord? Restore,
     IReadOnlyDictionary<OperationKind, string> Operations)
@@ -32,7 +32,7 @@ internal sealed partial record InspectedHost(
     /// <summary>Whether etcd is running on the host, or has an active or stopped manifest there.</summary>
     public bool IsInstalled => Etcd.MayRun || Etcd.Stopped is not null;
 
-    /// <summary>The cluster ID in the data's write-ahead log; null without readable data.</summary>
+    /// <summary>The cluster ID in etcd's write-ahead log on the host; null if the host has no readable etcd data.</summary>
     public string? ClusterId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.ClusterId) : null;
 
     /// <summary>The member ID in the data's write-ahead log; null without readable data.</summary>
@@ -41,8 +41,8 @@ internal sealed partial record InspectedHost(
     public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);
 
     /// <summary>
-    /// The etcd version in the manifest of a running or deliberately stopped member. Null if the manifest is active but etcd is not
-    /// running.
+    /// The etcd version in the member's manifest. The version is known only if the member is running or was stopped with Stop-EtcdMember;
+    /// otherwise it is null.
     /// </summary>
     public Version? Version
         => (Etcd.Own.Count > 0 ? Etcd.Manifest : Etcd.Stopped) is { } manifest ? RestartRule.VersionOf(manifest) : null;

@@ -23,8 +23,8 @@ internal static class UnfinishedRule
             return false;
         }
 
-        // Hosts that were considered lost may have come back with their data from before the restore. If those hosts are enough for a
-        // quorum, their members can simply be started, so the restore no longer counts as in progress.
+        // An interrupted restore stops counting as in progress if the old cluster can be started again. That is the case when enough hosts
+        // for a quorum still have their data from before the restore, for example because lost hosts have come back.
         string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
         return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
             .Any(group => group.Count() >= facts.Quorum);
@@ -59,9 +59,9 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
-        // If the staging folder of an unfinished CA rotation is lost, the only way to recover is a new rotation. The operator must request
-        // that with -AbandonUnfinished, because the folder may only seem lost due to a mistyped path. An abandoned rotation can be neither
-        // finished nor undone.
+        // -AbandonUnfinished allows a new CA rotation while another is unfinished. This is the only way to recover if the staging folder of
+        // the unfinished rotation is lost. It is never automatic, because the folder may only seem lost due to a mistyped path, and an
+        // abandoned rotation can be neither finished nor undone.
         if (request.MayAbandonRotation)
         {
             return null;
@@ -92,8 +92,8 @@ internal static class UnfinishedRule
             return Unfinished(facts, "upgrade", finish, "Update-EtcdCluster -Undo");
         }
 
-        // An upgrade can be rolled back only while a member still has the old etcd version. When the last such member leaves, etcd raises
-        // the cluster version. So allow the command only if such a member remains, or if the operator specified -FinishUpgrade.
+        // Refuse to remove or replace the last member that has the old etcd version, unless the operator specified -FinishUpgrade. Without
+        // that member, etcd raises the cluster version, and the unfinished upgrade can no longer be rolled back.
         Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
         bool keepsRollback = facts.Members.Any(h => !request.IsTarget(h.Member) && h.Version is { } version && version != desired);
         return keepsRollback || request.MayFinishUpgrade ? null
@@ -104,8 +104,8 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
     {
-        // Allow these commands even if a membership change was interrupted. Each of them can finish or undo the change of the member that
-        // it targets, and does its own check for interrupted changes of other members.
+        // Allow the commands below even after an interrupted membership change, because the operator needs them to finish or undo that
+        // change. Each of these commands checks for itself whether a change of a different member is unfinished.
         if (operation is AddMember or RemoveMember or RepairMember or Restore)
         {
             return null;

@@ -191,7 +191,7 @@ internal static partial class KubeadmConfigImport
         }
     }
 
-    // Pre-release suffixes (alpha, beta, rc) are not vendor suffixes.
+    // Matches a Kubernetes version with a vendor suffix, such as v1.27.6+vmware.1. Pre-release suffixes (alpha, beta, rc) do not match.
     [GeneratedRegex(@"\A(v?[0-9]+\.[0-9]+\.[0-9]+)(\+|-(?!alpha|beta|rc)).+\z", RegexOptions.CultureInvariant)]
     private static partial Regex VendorVersion();
 }

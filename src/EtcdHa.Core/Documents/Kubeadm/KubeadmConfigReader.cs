@@ -20,8 +20,9 @@ internal sealed class KubeadmConfigReader
 
     private KubeadmConfigReader(string source, string apiVersion) => (_source, _fields) = (source, new KubeadmFields(apiVersion));
 
-    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: the file is malformed (with line and column). <c>KubeadmConfig…</c>:
-    /// the file has settings that a topology cannot express.</exception>
+    /// <summary>Parses the text of a kubeadm configuration file.</summary>
+    /// <exception cref="EtcdTopologyException">The file is malformed (error IDs that start with <c>TopologyFile</c>, with line and column),
+    /// or has settings that a topology cannot express (error IDs that start with <c>KubeadmConfig</c>).</exception>
     public static KubeadmConfigFile Read(string text, string source)
     {
         KubeadmDocuments documents = KubeadmDocuments.Read(text, source);
@@ -160,7 +161,7 @@ internal sealed class KubeadmConfigReader
     private void NoteUnused(YamlMapReader map, string prefix, IReadOnlyList<string> known, params string[] used) =>
         _unused.AddRange(known.Except(["apiVersion", "kind", .. used]).Where(f => map.Find(f) is not null).Select(f => prefix + f));
 
-    // kubeadm treats an empty string as not set.
+    // Reads a text field. Returns null for an empty string, because kubeadm treats an empty string as not set.
     private static string? NonEmptyText(YamlMapReader map, string name) => map.Text(name) is { Length: > 0 } text ? text : null;
 
     private List<string> Warnings(KubeadmDocuments documents)
@@ -173,7 +174,9 @@ internal sealed class KubeadmConfigReader
 
         if (_unused.Remove("patches"))
         {
-            _warnings.Add($"{_source}: patches are not imported. If a patch changes the etcd manifest, see -ExtraArg and -ExtraEnv.");
+            _warnings.Add(
+                $"{_source}: patches are not imported. If a patch adds etcd flags or environment variables, "
+                + "set them with -ExtraArg and -ExtraEnv.");
         }
 
         if (_unused.Count > 0)

@@ -13,9 +13,11 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 internal static class KubeadmConfigWriter
 {
     /// <summary>
-    /// Returns the file's text (UTF-8, LF line endings). The output is deterministic and omits values that equal kubeadm's defaults.
+    /// Returns the text of a member's kubeadmcfg.yaml, with LF line endings. The output is deterministic and omits values that equal
+    /// kubeadm's defaults.
     /// </summary>
-    /// <param name="clusterConfigurationOnly">Whether to omit InitConfiguration, as the kubeadm guide did for v1beta1 and v1beta2.</param>
+    /// <param name="clusterConfigurationOnly">Whether to omit InitConfiguration, as the kubeadm HA etcd guide did for v1beta1 and
+    /// v1beta2.</param>
     /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>: InitConfiguration is required in this API
     /// version. <c>KubeadmApiVersion…</c>: kubeadm does not support the API version, or the API version has no field for a topology
     /// setting.</exception>

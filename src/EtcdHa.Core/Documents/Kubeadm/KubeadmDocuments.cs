@@ -11,7 +11,7 @@ internal sealed record KubeadmDocuments
 
     private static readonly string[] TypeMeta = ["apiVersion", "kind"];
 
-    /// <summary>Kinds in kubeadm's API group that the etcd phases of <c>kubeadm init phase</c> do not read.</summary>
+    /// <summary>The kinds of kubeadm configuration documents that kubeadm does not read when it sets up etcd.</summary>
     private static readonly string[] OtherKinds = ["JoinConfiguration", "ResetConfiguration", "UpgradeConfiguration", "ClusterStatus"];
 
     /// <summary>The last kubeadm version that can convert each obsolete API version (kubeadm util/config/common.go).</summary>
@@ -26,10 +26,10 @@ internal sealed record KubeadmDocuments
     public YamlMap? InitConfiguration { get; private init; }
     public YamlMap? ClusterConfiguration { get; private init; }
 
-    /// <summary>The kinds of the documents that do not affect etcd.</summary>
+    /// <summary>The <c>kind</c> of each YAML document in the kubeadm configuration file that does not affect etcd.</summary>
     public required IReadOnlyList<string> IgnoredKinds { get; init; }
 
-    /// <summary>Reads the documents in a file and classifies them by kind.</summary>
+    /// <summary>Reads the YAML documents in a kubeadm configuration file and classifies them by their <c>kind</c>.</summary>
     public static KubeadmDocuments Read(string text, string source)
     {
         Dictionary<string, YamlMap> found = new(StringComparer.Ordinal);
@@ -67,7 +67,7 @@ internal sealed record KubeadmDocuments
         };
     }
 
-    // The valid fields depend on the document's kind, so only apiVersion and kind are read here.
+    // Reads only apiVersion and kind from a kubeadm YAML document. The remaining fields cannot be validated until the kind is known.
     private static (YamlMapReader Head, string Group, string Version, string Kind) Head(YamlTree document, string source)
     {
         YamlTree fields = document is YamlMap map

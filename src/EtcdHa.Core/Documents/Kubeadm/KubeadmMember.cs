@@ -144,7 +144,7 @@ internal sealed class KubeadmMember
     private string[] OtherSans(IReadOnlyList<string> sans) =>
         [.. sans.Where(s => IpLiteral.Canonical(s) != Address && s != Url.Host).Distinct(StringComparer.Ordinal)];
 
-    // kubeadm's default initial-cluster contains only this member.
+    // Returns the peer URL that kubeadm gives the member if the configuration file has no initial-cluster argument.
     private MemberUrl DefaultPeerUrl() => _file.Config.AdvertiseAddress is string address
         ? new("https", IpLiteral.Canonical(address), 2380)
         : throw new EtcdTopologyException(EtcdError.KubeadmConfigMemberUnnamed, Source);

@@ -13,6 +13,7 @@ namespace EtcdHa.Core.Documents.Kubelet;
 /// </summary>
 internal static class KubeletConfiguration
 {
+    /// <summary>Returns the YAML text of the KubeletConfiguration file.</summary>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static string Write(KubeletOptions options, KubeletSettings settings)
     {

@@ -20,7 +20,7 @@ internal static partial class KubeletFiles
 
             """.ReplaceLineEndings("\n");
 
-    /// <summary>Returns the kubelet's arguments in the order of the kubeadm HA etcd guide.</summary>
+    /// <summary>Returns the kubelet's command-line arguments, in the same order as the kubeadm HA etcd guide lists them.</summary>
     public static IReadOnlyList<string> Arguments(KubeletOptions options, KubeletSettings settings)
         => settings.HasConfigFile ? ["--config=" + options.ConfigPath] : [.. Flags(options, settings)];
 
@@ -37,8 +37,8 @@ internal static partial class KubeletFiles
     /// <returns>The names of flags, directives and fields. Values are never returned, because they may be secrets.</returns>
     public static IEnumerable<string> DroppedSettings(string old, KubeletOptions options, KubeletSettings settings)
     {
-        // Ignore hyphens and case, so that a kubelet flag (--cgroup-driver) matches its configuration field (cgroupDriver). The array
-        // "known" below adds the flags that have no field of the same name.
+        // Compare setting names without hyphens and case, so that a kubelet flag (--cgroup-driver) matches the equivalent
+        // KubeletConfiguration field (cgroupDriver).
         static string Plain(string name) => name.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
         string desired = DropIn(options, settings) + Configuration(options, settings);
         string[] known = ["config", "podmanifestpath", "allowprivileged", "containerruntime", .. Names(desired).Select(Plain)];

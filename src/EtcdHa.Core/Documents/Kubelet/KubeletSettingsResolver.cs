@@ -86,8 +86,8 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    // Returns the container runtimes that the kubelet could use. Docker runs its own containerd, so up to Kubernetes 1.23 Docker is
-    // preferred over containerd, as in kubeadm. If cri-dockerd is installed, it is listed instead of Docker.
+    // Returns the host's container runtimes that the kubelet could use. Up to Kubernetes 1.23, containerd is left out if Docker is present,
+    // as in kubeadm, because Docker runs its own containerd. If cri-dockerd is installed, the result has cri-dockerd instead of Docker.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;

@@ -42,7 +42,8 @@ internal static partial class RuntimeFacts
         var written = ContainerdConfig.Read(values["containerd-config"]);
         ContainerdConfig? config = values.Contains("containerd-dump") ? ContainerdConfig.Read(values["containerd-dump"]) : written;
 
-        // Without the containerd binary or its configuration, the process behind the socket cannot be identified.
+        // Report the cgroup driver as unknown if the host has neither a containerd binary nor a containerd configuration file, or if the
+        // configuration cannot be read.
         if (config is null || !(values.Contains("containerd-config") || values.Contains("containerd-version")))
         {
             return new(EtcdContainerRuntime.Containerd, socket, null, version);

@@ -138,8 +138,8 @@ internal static class CertificateChecks
     /// </summary>
     public static IReadOnlyList<string> CaWarnings(EtcdCertificate ca, TimeSpan leafValidity, DateTimeOffset now)
         => now + leafValidity > ca.NotAfter
-            ? [$"The CA {ca.Path} expires on {Time(ca.NotAfter)}, before the certificates that it signs now "
-                + $"({Time(now + leafValidity)}). The certificates stop working when the CA expires."]
+            ? [$"The CA {ca.Path} expires on {Time(ca.NotAfter)}, before the certificates that it signs now, which expire on "
+                + $"{Time(now + leafValidity)}. The certificates stop working when the CA expires."]
             : [];
 
     public static bool IsKeyOf(string certificatePem, CertificateKey key)

@@ -87,8 +87,8 @@ internal sealed class CertificateDocument
         return all.Count == 0 ? null : all[0];
     }
 
-    // Returns a suffix for the error that the text has no certificate. The suffix names the PEM block that the text has instead, such as a
-    // request, a key, or OpenSSL's TRUSTED CERTIFICATE.
+    // Returns text such as " (found PRIVATE KEY)" for the error message about PEM text without a certificate. The text names the type of
+    // the first PEM block, such as a request, a key, or OpenSSL's TRUSTED CERTIFICATE.
     private static string FoundBlockSuffix(ReadOnlySpan<char> pem)
         => PemEncoding.TryFind(pem, out PemFields block) ? $" (found {pem[block.Label]})" : "";
 

@@ -1,4 +1,5 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <param name="ErrorId">The error that reports this finding, a key in <c>Errors.resx</c>.</param>
+/// <summary>A problem that was found in a certificate.</summary>
+/// <param name="ErrorId">The ID of the error that reports the problem. The ID is a key in <c>Errors.resx</c>.</param>
 internal sealed record CertificateFinding(EtcdError ErrorId, string Text);

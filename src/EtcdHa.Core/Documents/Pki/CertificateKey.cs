@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// The public part of a certificate's private key, or the reason why the key cannot be read. It contains no secret, so the private key can
-/// be discarded right after it is read.
+/// The public key that was derived from a private key file, or the reason why that file cannot be read. An instance holds no secret, so the
+/// private key can be discarded right after it is read.
 /// </summary>
 internal sealed class CertificateKey
 {

@@ -3,8 +3,9 @@ using System.Net;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>The required subject, SANs and usages of one of kubeadm's etcd certificates.</summary>
-/// <param name="DnsNames">DNS SANs in kubeadm's order: since 1.19 sorted by code point, without duplicates.</param>
-/// <param name="IPAddresses">IP SANs in kubeadm's order, since 1.19 without duplicates; IPv4 never as a mapped IPv6 address.</param>
+/// <param name="DnsNames">The DNS SANs, in kubeadm's order. kubeadm 1.19 and later sort them by code point and remove duplicates.</param>
+/// <param name="IPAddresses">The IP SANs, in kubeadm's order. kubeadm 1.19 and later remove duplicates. An IPv4 address is never stored as
+/// an IPv4-mapped IPv6 address.</param>
 internal sealed record CertificateProfile(
     string Name,
     string CommonName,
@@ -14,8 +15,8 @@ internal sealed record CertificateProfile(
     bool ClientAuth)
 {
     /// <summary>
-    /// The subject's organization, which precedes the common name. Null since Kubernetes 1.29, and always null in server and peer
-    /// certificates.
+    /// The organization (O) in the certificate's subject, written before the common name. Only client certificates for Kubernetes versions
+    /// before 1.29 have an organization; otherwise null.
     /// </summary>
     public string? Organization { get; init; }
 
@@ -30,10 +31,10 @@ internal sealed record CertificateProfile(
     public IReadOnlyList<string> ExtendedKeyUsages
         => [.. ServerAuth ? ["serverAuth"] : Array.Empty<string>(), .. ClientAuth ? ["clientAuth"] : Array.Empty<string>()];
 
-    /// <summary>The certificate file relative to the certificates directory, with <c>/</c>: <c>etcd/server.crt</c>.</summary>
+    /// <summary>The path of the certificate file, relative to the certificates directory, such as <c>etcd/server.crt</c>.</summary>
     public string CertificateFile => Name + ".crt";
 
-    /// <summary>The key file relative to the certificates directory, with <c>/</c>: <c>etcd/server.key</c>.</summary>
+    /// <summary>The path of the private key file, relative to the certificates directory, such as <c>etcd/server.key</c>.</summary>
     public string KeyFile => Name + ".key";
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Documents.Pki;
 /// </summary>
 internal static class CertificateRequestWriter
 {
-    /// <summary>Returns the signed request in DER.</summary>
+    /// <summary>Returns a certificate signing request in DER format, signed with the given key.</summary>
     public static byte[] Write(CertificateProfile profile, PrivateKey key)
     {
         AsnWriter writer = new(AsnEncodingRules.DER);

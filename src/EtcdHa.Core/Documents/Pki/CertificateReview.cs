@@ -11,6 +11,7 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
     /// </summary>
     public static readonly TimeSpan ExpiryWarningPeriod = TimeSpan.FromDays(30);
 
+    /// <summary>Checks one certificate, and returns its details and problems.</summary>
     /// <param name="place">A status object with only the certificate's location set. This method returns a copy with the other fields
     /// filled in.</param>
     /// <param name="pem">The file's content, or the chain that a server presented. Intermediates may follow the certificate.</param>

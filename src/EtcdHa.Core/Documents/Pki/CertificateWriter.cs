@@ -95,7 +95,7 @@ internal sealed class CertificateWriter
         CertificateExtensions.WriteSubjectAlternativeName(writer, Profile);
     }
 
-    // RFC 5280, 4.1.2.5: UTCTime through 2049.
+    // Writes a certificate's validity time. RFC 5280, 4.1.2.5 requires UTCTime through the year 2049, and GeneralizedTime afterwards.
     private static void WriteTime(AsnWriter writer, DateTimeOffset time)
     {
         DateTimeOffset utc = time.ToUniversalTime();

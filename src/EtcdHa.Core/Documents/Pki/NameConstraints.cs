@@ -12,11 +12,12 @@ internal sealed class NameConstraints
     private readonly List<Subtree> _excluded = [];
 
     /// <summary>
-    /// Whether the extension also constrains name types that Go does not check, such as directory names. Go rejects such an extension if it
-    /// is critical.
+    /// Whether the CA's name constraints extension restricts name types that Go does not check, such as directory names. Go rejects such an
+    /// extension if the extension is marked critical.
     /// </summary>
     public bool HasOtherKinds { get; }
 
+    /// <summary>Parses the DER-encoded name constraints extension of a CA certificate.</summary>
     /// <exception cref="AsnContentException">The extension is damaged.</exception>
     public NameConstraints(byte[] extension)
     {
@@ -54,7 +55,8 @@ internal sealed class NameConstraints
         return _excluded.Any(s => s.Holds(name)) || (permitted.Length > 0 && !permitted.Any(s => s.Holds(name)));
     }
 
-    /// <param name="Network">For an IP constraint, the base address followed by a mask of the same length.</param>
+    /// <summary>One permitted or excluded DNS domain or IP range in a CA's name constraints.</summary>
+    /// <param name="Network">For an IP range, the base address followed by a mask of the same length.</param>
     private sealed record Subtree(string Kind, string Domain, byte[] Network)
     {
         public bool Holds(AlternativeName name) => name.Kind == Kind && (Kind == AlternativeName.IP

@@ -68,8 +68,8 @@ internal static class SignatureAlgorithms
     }
 
     /// <summary>
-    /// Verifies a signature. Returns null if the algorithm is not one that Go accepts or kubeadm uses for RSA and ECDSA keys, such as
-    /// SHA-1.
+    /// Verifies a signature. Returns null if the algorithm is unsupported, such as SHA-1. The supported algorithms are RSA and ECDSA with
+    /// SHA-256, SHA-384 or SHA-512.
     /// </summary>
     public static bool? Verify(AsymmetricAlgorithm key, string algorithm, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
@@ -92,8 +92,8 @@ internal static class SignatureAlgorithms
         };
     }
 
-    // Same rules as getSignatureAlgorithmFromAI in crypto/x509: the message and the mask use the same hash, the salt length equals
-    // the hash length, and the trailer is the default.
+    // Identifies an RSASSA-PSS signature algorithm from its parameters. As in Go (crypto/x509, getSignatureAlgorithmFromAI), the message
+    // and the mask must use the same hash, the salt must be as long as the hash, and the trailer field must have its default value.
     private static string PssOf(AsnReader parameters)
     {
         (string? hash, string? mask, int salt) = (null, null, 20);

@@ -1,8 +1,9 @@
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// The hash that derives a CA's subject key identifier from its public key bits. The hash depends on the Go release that built kubeadm
-/// (golang/go#71746). Verifiers must not rely on it, because a leaf certificate only has to copy the identifier.
+/// The hash algorithm that derives a CA's subject key identifier from its public key. The algorithm depends on the Go release that built
+/// kubeadm (golang/go#71746). Certificate checks must not require a particular algorithm, because a leaf certificate only has to repeat the
+/// CA's identifier.
 /// </summary>
 internal enum SubjectKeyIdentifierHash
 {

@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal sealed class BoltDatabase
 {
-    // The largest page size to accept. bbolt puts up to four entries of any size on one page, and etcd recommends at most 10 MiB per
-    // request.
+    // The maximum size in bytes of a bbolt page that this reader accepts. The limit leaves room for four entries of 10 MiB: bbolt may put
+    // four entries of any size on one page, and 10 MiB is the largest request size that etcd recommends.
     private const int MaxPageLength = 48 << 20;
 
     // The largest branch page size to accept. A branch page is small, because it holds only keys of at most 32 KiB each.
@@ -53,7 +53,9 @@ internal sealed class BoltDatabase
     /// <summary>The database size in bytes. The file may be longer.</summary>
     public long Length => (long)_meta.PageCount * _meta.PageSize;
 
-    /// <summary>The total bytes of the pages read so far. After all buckets have been read, the remaining pages are free.</summary>
+    /// <summary>
+    /// The total size in bytes of the database pages that have been read so far. Once all buckets have been read, this is the space in use.
+    /// </summary>
     public long LengthRead => _usedCount * _meta.PageSize;
 
     /// <summary>Returns the buckets in database order.</summary>
@@ -104,8 +106,8 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>
-    /// Checks that all unread pages are on the freelist, if the database stores one. etcd's database does not. Call this after all buckets
-    /// have been read.
+    /// Checks that every database page that no bucket uses is on bbolt's list of free pages. The check is skipped if the database stores no
+    /// such list, which is normal for etcd. Call this method after all buckets have been read.
     /// </summary>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public void CheckFreePages()
@@ -131,7 +133,7 @@ internal sealed class BoltDatabase
 
         if (count > (ulong)(free.Length / sizeof(ulong)))
         {
-            throw SnapshotDamageException.Malformed(id, "has a free page count that exceeds its capacity");
+            throw SnapshotDamageException.Malformed(id, "claims to list more free pages than fit in it");
         }
 
         var known = new BitArray(_used);
@@ -258,6 +260,8 @@ internal sealed class BoltDatabase
         _usedCount += pages == _used ? count : 0;
     }
 
-    /// <param name="Value">The ID of the bucket's root page. If the ID is 0, the bucket's only page follows inline.</param>
+    /// <summary>A bucket (a named collection of keys) in a bbolt database.</summary>
+    /// <param name="Value">The bucket's header, which starts with the ID of the root page. If that ID is 0, the value also contains the
+    /// bucket's only page.</param>
     internal sealed record Bucket(string Name, byte[] Value);
 }

@@ -39,19 +39,21 @@ internal ref struct BoltPage
     public readonly Kinds Kind => (Kinds)BinaryPrimitives.ReadUInt16LittleEndian(Bytes[8..]);
     public readonly int Count => BinaryPrimitives.ReadUInt16LittleEndian(Bytes[10..]);
 
-    /// <summary>The current element's key. In a branch page, this is the first key in the child's subtree.</summary>
+    /// <summary>
+    /// The key of the current element of the bbolt page. In a branch page, this is the first key in the child page's subtree.
+    /// </summary>
     public ReadOnlySpan<byte> Key { get; private set; }
 
-    /// <summary>The current element's value (leaf pages only).</summary>
+    /// <summary>The value of the current element of the bbolt page. Set only for leaf pages.</summary>
     public ReadOnlySpan<byte> Value { get; private set; }
 
-    /// <summary>The ID of the current element's child page (branch pages only).</summary>
+    /// <summary>The ID of the bbolt page that the current element points to. Set only for branch pages.</summary>
     public ulong Child { get; private set; }
 
-    /// <summary>Whether the current leaf element is a bucket.</summary>
+    /// <summary>Whether the current element of a bbolt leaf page is a nested bucket instead of a plain value.</summary>
     public bool IsBucket { get; private set; }
 
-    /// <summary>Advances to the next element.</summary>
+    /// <summary>Advances to the next element of the bbolt page.</summary>
     /// <exception cref="SnapshotDamageException">The element is out of bounds or out of order.</exception>
     public bool Next()
     {
@@ -63,7 +65,7 @@ internal ref struct BoltPage
         int start = HeaderLength + (_next * ElementLength);
         if (start + ElementLength > Bytes.Length)
         {
-            throw SnapshotDamageException.Malformed(Id, "has an element count that exceeds its capacity");
+            throw SnapshotDamageException.Malformed(Id, "declares more entries than fit in a database page of its size");
         }
 
         ReadOnlySpan<byte> element = Bytes[start..];
@@ -93,12 +95,13 @@ internal ref struct BoltPage
         };
     }
 
-    // Rejects an element that overlaps the previous element, so that no byte is read twice, even in a corrupt page.
+    // Returns a range of the bbolt page's bytes. Rejects a range that overlaps the previous range or extends past the page, so that a
+    // corrupt page cannot make the reader process the same bytes twice.
     private ReadOnlySpan<byte> Take(long start, uint length)
     {
         if (start < _end || start + length > Bytes.Length)
         {
-            throw SnapshotDamageException.Malformed(Id, "has an element with an invalid offset or length");
+            throw SnapshotDamageException.Malformed(Id, "contains a database entry with an invalid offset or length");
         }
 
         _end = start + length;

@@ -14,7 +14,8 @@ internal readonly ref struct EtcdEntry
     {
         (Revision, IsDeletion) = ReadRevision(revision);
 
-        // A restore with --bump-revision writes an entry with an empty record, which only raises the revision.
+        // Parse the entry's protobuf value. The value may be empty: a restore with --bump-revision writes an empty entry just to raise the
+        // etcd revision.
         while (!record.IsEmpty)
         {
             ulong tag = Varint(ref record);
@@ -64,5 +65,6 @@ internal readonly ref struct EtcdEntry
         throw Malformed();
     }
 
-    private static SnapshotDamageException Malformed() => new(EtcdSnapshotFault.RecordMalformed, "a key's record cannot be read");
+    private static SnapshotDamageException Malformed()
+        => new(EtcdSnapshotFault.RecordMalformed, "an etcd key-value entry in the snapshot cannot be decoded");
 }

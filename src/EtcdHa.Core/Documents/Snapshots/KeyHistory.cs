@@ -14,7 +14,8 @@ internal sealed class KeyHistory
     private readonly long _revision;
     private readonly CancellationToken _cancellationToken;
 
-    // One bit for each history entry in the snapshot. The bit is set if the entry's key was deleted or overwritten.
+    // One bit for each stored version of an etcd key in the snapshot. The bit is set if that version is outdated because the key was
+    // deleted or overwritten.
     private readonly BitArray _outdated;
 
     // Whether the snapshot has an entry with an empty key, which a restore with --bump-revision writes. etcd indexes and compacts that
@@ -30,7 +31,8 @@ internal sealed class KeyHistory
         (_snapshot, _revision, _cancellationToken) = (snapshot, revision, cancellationToken);
         _outdated = new BitArray(checked((int)entries));
 
-        // Keep at least a quarter of the hash table free. If the keys do not all fit, split them across several passes.
+        // Size the hash table of etcd keys so that at least a quarter of it stays free. If the keys do not all fit, read the snapshot
+        // several times and process a share of the keys each time.
         int slots = (int)Math.Min(MaxSlots, Math.Max(4, BitOperations.RoundUpToPowerOf2((ulong)entries * 2)));
         int parts = (int)(entries / (slots / 4 * 3L)) + 1;
         ulong[] hashes = new ulong[slots];
@@ -44,7 +46,7 @@ internal sealed class KeyHistory
 
     private delegate void EntryAction(int number, ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record);
 
-    /// <summary>The number of etcd keys that exist at the revision that was passed to the constructor.</summary>
+    /// <summary>The number of etcd keys that exist in the snapshot at the revision that is being examined.</summary>
     public long Keys { get; private set; }
 
     /// <summary>Computes the hash that a member reports for its data at this revision (etcd: mvcc/hash.go, HashKV).</summary>
@@ -57,8 +59,8 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // To match etcd's hash, skip the entries that compaction removes, even if they are still in the file. Exception: if the
-            // database has no keys, overwritten and deleted entries are still hashed.
+            // The result must equal etcd's own HashKV, so skip the entries that compaction removes, even if they are still in the snapshot
+            // file. There is one exception: if the database has no keys, etcd still hashes overwritten and deleted entries.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
@@ -71,8 +73,8 @@ internal sealed class KeyHistory
         return hash.Value;
     }
 
-    // Finds the newest history entry of each etcd key. Fills a hash table that maps the key's hash to that entry's number, or to -1 if the
-    // key is deleted.
+    // Finds the newest stored version of each etcd key in the snapshot. Fills a hash table that maps the key's hash to the position of that
+    // version in the snapshot, or to -1 if the key is deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {
         Read((number, revision, record) =>

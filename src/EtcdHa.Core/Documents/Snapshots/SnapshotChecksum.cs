@@ -9,11 +9,13 @@ internal static class SnapshotChecksum
     // SHA-256 checksum (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private const int SectorLength = 512;
 
-    // A tool that opens a snapshot file for writing commits empty transactions to it; etcdutl hashkv commits one or two. The checksum
-    // verification tries to undo at most this many transactions.
+    // The maximum number of empty transactions that the checksum verification tolerates in a snapshot file. A tool that opens the file for
+    // writing adds such transactions; for example, etcdutl hashkv adds one or two.
     private const int MaxTransactions = 4;
 
-    /// <returns>The SHA-256 of the whole file in lower-case hex, and the problem with the appended checksum (null if it matches).</returns>
+    /// <summary>Hashes a snapshot file, and verifies the checksum at the end of the file.</summary>
+    /// <returns>The SHA-256 of the whole file in lower-case hex, and a finding if the checksum is missing or wrong (otherwise
+    /// null).</returns>
     public static (string Sha256, EtcdSnapshotFinding? Finding) Check(Stream snapshot, CancellationToken cancellationToken)
     {
         bool hasChecksum = snapshot.Length % SectorLength == SHA256.HashSizeInBytes;
@@ -33,8 +35,9 @@ internal static class SnapshotChecksum
         return (Convert.ToHexString(hash.GetHashAndReset()).ToLowerInvariant(), finding);
     }
 
-    // Checks whether a tool has opened the snapshot for writing without changing its data. Such a tool raises the transaction ID in the two
-    // bbolt meta pages, which invalidates the checksum. This method tests whether the checksum matches with the earlier IDs.
+    // Checks whether a snapshot's checksum is wrong only because a tool opened the file for writing. Such a tool changes no data, but it
+    // raises the transaction IDs in the file's two bbolt meta pages. This method recomputes the checksum with lower transaction IDs and
+    // looks for a match.
     private static bool WasOpenedForWriting(Stream snapshot, long length, byte[] checksum, CancellationToken cancellationToken)
     {
         if (BoltMeta.ReadAt(snapshot, 0) is not { } first || BoltMeta.ReadAt(snapshot, first.PageSize) is not { } second
@@ -53,8 +56,8 @@ internal static class SnapshotChecksum
         {
             for (int i = 0; i < hashes.Length; i++)
             {
-                // Recreate the transaction IDs of an unmodified snapshot: the first bbolt meta page has the newest ID, and the second meta
-                // page has that ID minus one.
+                // Set the transaction IDs in the two bbolt meta pages to the values that they may have had when the snapshot was saved. In
+                // a newly saved snapshot, the ID in the second page is one less than the ID in the first page.
                 BoltMeta.Renumber(pages, newest - (ulong)i);
                 BoltMeta.Renumber(pages.AsSpan(first.PageSize), newest - (ulong)i - 1);
                 hashes[i].AppendData(pages);

@@ -72,7 +72,8 @@ internal sealed class ApiServerManifest
     private static IReadOnlyList<string> ServersOf(IEnumerable<(string Name, string Value)> flags)
         => [.. flags.Where(f => f.Name == ServersFlag).SelectMany(f => f.Value.Split(',', StringSplitOptions.RemoveEmptyEntries))];
 
-    // Splits the source line around an argument. Returns null unless the argument is a list item on its own line.
+    // Splits the manifest line that contains an argument into three parts: the text before the argument, the argument, and the text after
+    // it. Returns null unless the argument is a YAML list item on its own line.
     private static (string Before, string Source, string After)? SourceOf(string[] lines, YamlScalar word)
     {
         string line = lines[word.Line - 1];

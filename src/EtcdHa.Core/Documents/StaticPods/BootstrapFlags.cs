@@ -10,8 +10,9 @@ internal static class BootstrapFlags
     private const string Flags = "    - --initial-cluster";
 
     /// <summary>
-    /// Returns the manifest that a host should have. The host keeps its existing manifest if only the bootstrap flags or the flag order
-    /// differ, because a restart would change nothing. The bootstrap flags differ after a cluster's membership has changed.
+    /// Returns the manifest that a host should have. The host keeps its existing manifest if only the flag order or the
+    /// <c>--initial-cluster*</c> flags differ. Those flags differ after a membership change, but etcd ignores them after its first start,
+    /// so a restart would be pointless.
     /// </summary>
     /// <param name="found">The manifest on the host; null if there is none.</param>
     public static string Keep(EtcdTopology topology, string desired, string? found)

@@ -8,8 +8,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// The inputs from which kubeadm builds the etcd pod. This type must behave exactly like kubeadm, because the golden-file tests also use it
-/// with kubeadm configurations that EtcdHa never generates.
+/// The inputs from which kubeadm builds the etcd pod. This type must match kubeadm's behavior even for configurations that EtcdHa never
+/// generates, because the tests compare its output with real kubeadm output for such configurations.
 /// </summary>
 internal sealed partial record EtcdPodSpec
 {
@@ -83,8 +83,8 @@ internal sealed partial record EtcdPodSpec
 
     /// <summary>
     /// The shell command that kubeadm used as the liveness probe up to Kubernetes 1.15 (kubeadm util/staticpod EtcdProbe). The command
-    /// queries the host of the first listen-client-urls URL, always on port 2379. If that host is a DNS name, kubeadm resolves it, but
-    /// EtcdHa uses the loopback address instead.
+    /// queries port 2379 at the first address in listen-client-urls. If that address is a DNS name, EtcdHa uses the loopback address,
+    /// whereas kubeadm resolves the name.
     /// </summary>
     public string ProbeCommand
     {
@@ -123,7 +123,7 @@ internal sealed partial record EtcdPodSpec
 
     private static string Required(string? value, string name) =>
         value ?? throw new ArgumentException(
-            $"The configuration does not set {name}, and the host's default is not available.", nameof(value));
+            $"The kubeadm configuration must set {name}. kubeadm would take the default from the host, but EtcdHa cannot.", nameof(value));
 
     private string Loopback => Shape.UsesIPv6Loopback && IpLiteral.IsIPv6(AdvertiseAddress) ? "::1" : "127.0.0.1";
 

@@ -152,7 +152,7 @@ internal sealed class EtcdPodWriter
     // Writes the liveness probe as kubeadm's util/staticpod does.
     private void LivenessProbe(EtcdPodSpec spec)
     {
-        // Without a startup probe, the liveness probe needs a longer initial delay and uses the Kubernetes default period.
+        // If the pod has no startup probe, give the liveness probe a longer initial delay. The period 0 then selects Kubernetes' default.
         (int initialDelay, int period) = spec.Shape.StartupPath is null ? (15, 0) : (10, 10);
         if (spec.Shape.ListensForMetrics)
         {
@@ -237,7 +237,8 @@ internal sealed class EtcdPodWriter
         }
     }
 
-    // The continuation lines of a folded value are indented two columns past the key. In a list item, they align with the value.
+    // Writes a YAML field or list item. A long value may be wrapped onto several lines. A field's continuation lines are indented two
+    // columns more than its key. A list item's continuation lines align with the start of its value.
     private void Value(string field, string value)
     {
         string key = field.TrimStart(' ', '-');

@@ -18,8 +18,9 @@ internal static class ManifestImport
     // The image name that Kubernetes' etcd images and all their mirrors use.
     private const string ImageName = "/etcd:";
 
-    /// <param name="members">All members of the cluster. Cluster-wide settings that matter only during bootstrap or a first start come from
-    /// the first member that has them.</param>
+    /// <summary>Builds a topology from the members of a running cluster.</summary>
+    /// <param name="members">All members of the cluster. A bootstrap setting, such as initial-cluster-token, is taken from the first member
+    /// that has it.</param>
     /// <exception cref="EtcdTopologyException"><c>KubeadmConfigValueUnsupported</c> and other errors of <see cref="KubeadmConfigImport"/>:
     /// the cluster has settings that a topology cannot express.</exception>
     public static ValidatedTopology Read(IReadOnlyList<ObservedMember> members, ObservedSettings settings)
@@ -56,8 +57,8 @@ internal static class ManifestImport
             }
             catch (EtcdTopologyException e)
             {
-                // This combination of Kubernetes version and kubeadm API version does not support one of the cluster's settings. Try the
-                // next combination.
+                // The Kubernetes version and kubeadm API version that were just tried cannot express one of the cluster's settings.
+                // Remember the error, and try the next pair of versions.
                 refusal ??= e;
             }
         }
@@ -124,8 +125,8 @@ internal static class ManifestImport
             : throw Unrepresentable(member, "image", pod.Image ?? "", "repository/etcd:tag");
     }
 
-    // Returns the name and peer URL of each member, in the order of the longest initial-cluster flag. The flag differs between members if
-    // members were added later.
+    // Returns the name and peer URL of each member, in the order in which the --initial-cluster flag lists them. The order comes from the
+    // manifest with the longest list, because older manifests do not list members that were added later.
     private static (string Name, string Url)[] Cluster(IReadOnlyList<ObservedMember> members, ObservedPod[] pods)
     {
         string[] order = pods.Select(p => p.Flags.LastOrDefault(f => f.Name == InitialCluster)?.Value.Split(',') ?? [])
@@ -156,7 +157,7 @@ internal static class ManifestImport
             Version.Patch);
     }
 
-    /// <summary>Converts a member that was found in a running cluster to a kubeadm configuration.</summary>
+    /// <summary>One member of the running cluster that is being imported, with methods that derive its kubeadm configuration.</summary>
     /// <param name="SharedNames">The SANs that are in every member's certificates.</param>
     private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
     {
@@ -204,9 +205,9 @@ internal static class ManifestImport
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // Returns the manifest's flags that become extra arguments in the topology. A flag that equals a kubeadm default is normally left
-        // out. It is included if it appears more than once, or if it comes after the sorted default flags, because newer kubeadm versions
-        // put extra arguments there.
+        // Returns the manifest's etcd flags that become extra arguments in the topology. A flag with kubeadm's default value is left out,
+        // with two exceptions: the flag is repeated, or it follows kubeadm's own sorted flags. That position is where newer kubeadm
+        // versions put extra arguments.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -248,8 +249,8 @@ internal static class ManifestImport
         private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
             && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
-        // Removes kubeadm's default SANs from a certificate's SANs. In the result, SANs that all members share come last, as they do in a
-        // generated kubeadm configuration.
+        // Returns a certificate's SANs without the SANs that kubeadm adds by default. SANs that all members share are sorted last, as in a
+        // kubeadm configuration that EtcdHa generates.
         private string[] Own(IReadOnlyList<string> names) =>
         [
             .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))

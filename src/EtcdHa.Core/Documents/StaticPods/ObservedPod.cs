@@ -18,7 +18,10 @@ internal sealed record ObservedPod(
     /// <summary>The pod's volumes, which translate container paths to host paths.</summary>
     public required PodVolumes Volumes { get; init; }
 
-    /// <summary>The words of the container's command, with the script of a shell wrapper split into words.</summary>
+    /// <summary>
+    /// The container's command and arguments. If a shell wraps the etcd command (<c>sh -c '…'</c>), the shell's script is split into
+    /// separate arguments.
+    /// </summary>
     private string[] Words { get; init; } = [];
 
     /// <summary>The environment variables as <c>NAME=value</c>, with container paths.</summary>
@@ -31,7 +34,7 @@ internal sealed record ObservedPod(
     /// <summary>Whether the pod's command or environment turns on <c>--force-new-cluster</c>.</summary>
     public bool ForcesNewCluster => EtcdCommandLine.ForcesNewClusterIn(Words) || EtcdCommandLine.Read([], Variables, []).ForcesNewCluster;
 
-    /// <returns>Null if the text is not a manifest of a pod with a command.</returns>
+    /// <summary>Parses a static pod manifest. Returns null if the text does not define a pod whose container has a command.</summary>
     public static ObservedPod? Read(string manifest)
     {
         if (CommandOf(manifest) is not { } command)

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Documents.Steps;
 internal sealed record StagedKey(string Sha256, CertificateKey Key);
 
 /// <summary>
-/// The expected content of the files that the kubeadm HA etcd guide lists for a member's host. A value is null or absent if the staging
-/// folder no longer has the file.
+/// The expected content of the certificates, keys and kubeadm configuration on a member's host, taken from the staging folder. If the
+/// staging folder no longer has a file, the entry for that file is null or absent.
 /// </summary>
 /// <param name="IncludesCaKey">Whether the CA key is expected on the host. If <see cref="IsCaKeyOptional"/> is true, the key may also be
 /// absent.</param>

@@ -8,7 +8,7 @@ internal enum PathKind
     /// <summary>A directory, or a link to one.</summary>
     Directory,
 
-    /// <summary>Anything else, such as a link to a file, a socket or a device.</summary>
+    /// <summary>A path that is neither a regular file nor a directory, such as a link to a file, a socket or a device.</summary>
     Other,
 }
 
@@ -33,7 +33,7 @@ internal sealed record UnitState(
     public bool IsRunning => ActiveState == "active" && SubState == "running";
 }
 
-/// <summary>The facts from one inspection of a host.</summary>
+/// <summary>The observed state of a host: its SSH user, and the paths and systemd units that were inspected.</summary>
 internal sealed record HostState(
     string Host,
     string User,

@@ -37,7 +37,7 @@ internal enum StepEffect
     RestartsEtcd,
 
     /// <summary>
-    /// The CA changes. After its next restart, the member no longer trusts its peers and clients, and they no longer trust the member.
+    /// The change replaces the CA on the host. After etcd's next restart, the member and its peers and clients no longer trust each other.
     /// </summary>
     ReplacesCa,
 }
@@ -67,7 +67,10 @@ internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, strin
     /// <summary>SHA-256 of the content in lower-case hex.</summary>
     public string Sha256 => Sha256Sum.Of(Content.Span);
 
-    /// <summary>The SHA-256 of equivalent content that does not need to be replaced, or null if there is none.</summary>
+    /// <summary>
+    /// The SHA-256 of an alternative file content that is also acceptable; null if there is none. A file on the host with this hash is not
+    /// replaced.
+    /// </summary>
     public string? EquivalentSha256 { get; init; }
 
     /// <summary>Checks whether a SHA-256 hash matches this file's desired content, or content that is equivalent to it.</summary>

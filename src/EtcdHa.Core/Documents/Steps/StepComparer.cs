@@ -70,7 +70,7 @@ internal static class StepComparer
         string reason = fileChanged ? "configuration changed"
             : !found.IsRunning ? $"unit is {found.ActiveState} ({found.SubState})"
             : !found.Arguments.Contains(step.Argument) ? $"running without {step.Argument}"
-            : configuredAfterStart ? "configuration is newer than the running process"
+            : configuredAfterStart ? "the unit's configuration is newer than the running process"
             : found.UnitFileState == "disabled" ? "unit is disabled"
             : "";
         return new StepChange(step, step.Unit, null, reason.Length == 0 ? EtcdChange.Unchanged : EtcdChange.Restarted, reason);

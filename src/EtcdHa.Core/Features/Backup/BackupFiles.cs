@@ -70,7 +70,10 @@ internal sealed class BackupFiles(string snapshotPath)
         => [.. Folders(folder, $".*{PartExtension}").Where(f => Directory.GetLastWriteTimeUtc(f) < now.UtcDateTime.AddDays(-1))
             .Where(f => !File.Exists(Path.Combine(f, KeepMarker)))];
 
-    /// <summary>Excludes a temporary folder from <see cref="FindLeftovers"/>, because it holds a complete snapshot.</summary>
+    /// <summary>
+    /// Marks a temporary backup folder that holds a complete snapshot, so that <see cref="FindLeftovers"/> does not list the folder for
+    /// deletion.
+    /// </summary>
     public static void Keep(string part)
     {
         try
@@ -79,7 +82,8 @@ internal sealed class BackupFiles(string snapshotPath)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Ignore this error: the caller is about to throw a more useful error, which tells the operator where the snapshot is.
+            // Ignore a failure to write the marker file. The caller is about to throw a more useful error, which tells the operator where
+            // the snapshot is.
         }
     }
 

@@ -36,8 +36,8 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         bool IsReliable(EtcdBackup backup)
             => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isIntact(backup);
 
-        // Picks one backup to keep for each hour, day or week. If that period has several backups, their integrity is checked again and the
-        // newest intact backup is picked, because the rest will be deleted.
+        // Picks one backup to keep for each hour, day or week. If a period has several backups, all but one will be deleted, so their
+        // integrity is checked again and the newest intact backup is kept.
         IEnumerable<EtcdBackup> NewestOfEach(int count, Func<DateTime, string> period)
             => backups.GroupBy(b => period(b.Time.UtcDateTime)).Take(count).Select(g => g.Count() == 1 ? g.First()
                 : g.FirstOrDefault(IsReliable) ?? g.FirstOrDefault(b => b.IsVerified) ?? g.First());

@@ -148,7 +148,7 @@ internal sealed class BackupSchedule(ClusterContext context)
     private EtcdTopology Record(EtcdTopology current, EtcdBackupScheduleSettings? schedule)
         => TopologyRecorder.Record(current, context.StagingPath, copy => copy with { BackupSchedule = schedule }, context.Events.Warning);
 
-    // Returns the members whose hosts changed.
+    // Installs the backup timer on the members' hosts. Returns the members on whose hosts anything was changed.
     private async Task<IReadOnlyList<EtcdMember>> InstallAsync(
         EtcdTopology current, IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
@@ -189,8 +189,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // Returns the backup status of one host. If a wrong clock has dated a backup in the future, that backup must not be reported in place
-    // of the real latest backup.
+    // Returns the backup status of one host. A backup that is dated in the future, because of a wrong clock, must not hide the backup that
+    // is really the latest.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing

@@ -17,21 +17,22 @@ internal sealed class BackupScheduleProcedure(
         var backups = new BackupSchedule(Context);
         string files = string.Join(", ", BackupUnits.Paths);
         Phase change = schedule is null
-            ? new("remove-timers", "Remove the timers. Existing backups are kept")
+            ? new("remove-timers", "Remove the backup timers. Existing backups are kept")
             {
                 Pending = [.. Change.On(members, $"delete {files}"), .. Change.OnWorkstation("update the topology")],
                 Apply = token => ReportAsync(backups.UnregisterAsync(members, token), token),
             }
-            : new("install-timers", "Install the timers, and take a backup on each host that changed")
+            : new("install-timers", "Install the backup timers, and take a backup on each host whose timer is new or changed")
             {
-                Pending = [.. Change.OnWorkstation("update the topology"), .. Change.On(members, $"if they differ, write {files}")],
+                Pending = [.. Change.OnWorkstation("update the topology"), .. Change.On(members, $"create or update {files}")],
                 Apply = token => ReportAsync(backups.RegisterAsync(members, schedule, token), token),
             };
         string summary = schedule is null ? $"Stop the scheduled backups of {Topology}"
             : $"Back up {Topology} every {GoDuration.Format(schedule.Interval)} with a systemd timer, and keep the last "
-                + $"{schedule.KeepLast}";
+                + $"{schedule.KeepLast} backups";
 
-        // Changing the backup timers stops no member. So lock only the reachable hosts, even if they are not a majority.
+        // Lock only the hosts that are reachable. A majority of the hosts is not required, because changing the backup timers stops no etcd
+        // member.
         return Task.FromResult(new ProcedurePlan(summary, [change]) { Lock = token => Context.LockReachableAsync(members, token) });
     }
 

@@ -25,8 +25,10 @@ internal static class BackupTimerInstaller
         };
     }
 
-    /// <summary>Writes the files that differ and starts the timer. Takes no backup.</summary>
-    /// <returns>False when the host was up to date.</returns>
+    /// <summary>
+    /// Writes the backup script and systemd units that are missing or outdated on a host, and starts the backup timer. Takes no backup.
+    /// </summary>
+    /// <returns>False if the host was already up to date.</returns>
     public static async Task<bool> InstallAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule, StepTools tools,
         CancellationToken cancellationToken)
@@ -50,9 +52,9 @@ internal static class BackupTimerInstaller
 
     private static IReadOnlyList<StepChange> Decide(IReadOnlyList<StepChange> files, ScheduledBackups found)
     {
-        string reason = !found.IsEnabled ? "the timer is not running or not enabled"
-            : files.Any(c => c.Change != EtcdChange.Unchanged) ? "the timer's files are out of date"
-            : !found.IsLoaded ? "systemd has not loaded the timer's files"
+        string reason = !found.IsEnabled ? "the systemd backup timer is not running or not enabled"
+            : files.Any(c => c.Change != EtcdChange.Unchanged) ? "the backup script or its systemd unit files are out of date"
+            : !found.IsLoaded ? "systemd has not loaded the unit files of the backup timer"
             : "";
         EtcdChange change = reason.Length == 0 ? EtcdChange.Unchanged : EtcdChange.Restarted;
         var timer = new UnitStep(BackupUnits.Timer, [], "") { Effect = StepEffect.None };

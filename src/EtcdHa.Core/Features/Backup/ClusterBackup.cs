@@ -72,8 +72,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // Always download the backup with the latest time too, even if its revision is not the highest. A manual restore resets the
-        // revision, so the newest backup can have a low revision.
+        // Backups are selected for download by highest revision. Also download the most recent backup, even if its revision is lower,
+        // because a manual restore can reset the cluster to a lower revision.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -93,9 +93,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Skip a backup that was already downloaded. Compare the revision as well as the time, because the time has a resolution of
-            // only one second. The downloaded copy may have a higher revision than the file name on the host says, because that name is
-            // chosen before the snapshot is taken.
+            // Skip a backup that was already downloaded. A local backup matches if it has the same cluster ID and time, and at least the
+            // same revision. The time alone is not enough, because its resolution is one second. The local revision may be higher, because
+            // the revision in the host's file name is read before the snapshot is taken.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -108,8 +108,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             if (current is not null && backup.ClusterId != current)
             {
                 context.Events.Warning(
-                    $"The backup {backup.Path} on {member} contains the data of another cluster, {backup.ClusterId}. However, the "
-                    + $"topology and manifests that are saved with this backup describe the current cluster, {current}.");
+                    $"The backup {backup.Path} on {member} contains the data of another cluster, with ID {backup.ClusterId}. The "
+                    + $"topology and manifests that are saved with the backup describe the current cluster, with ID {current}.");
             }
 
             view ??= await ObserveAsync(cancellationToken);
@@ -130,8 +130,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
-    // Queries the state of the cluster. An unusable client certificate causes only a warning, because the backups can be downloaded without
-    // querying etcd.
+    // Queries the state of the cluster. If the etcd client certificate is unusable, only a warning is written, because scheduled backups
+    // can be downloaded from the hosts without querying etcd.
     private async Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
     {
         try
@@ -188,8 +188,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Moves a downloaded backup from its temporary folder to its final name. If that fails, the snapshot is not deleted, because the
-    // cluster may be lost before another snapshot can be taken.
+    // Moves a downloaded backup from its temporary folder to its final path. If the move fails, the downloaded snapshot is kept, because
+    // the cluster might be lost before another snapshot can be taken.
     private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
     {
         string snapshot = Path.Combine(part, SnapshotName);
@@ -242,7 +242,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             DateTimeOffset time = context.Clock.GetUtcNow();
             if (order[i].ServingState != EtcdServingState.Serving)
             {
-                context.Events.Warning($"{member} has no quorum. If the other members continued without it, its data is out of date.");
+                context.Events.Warning(
+                    $"{member} has no quorum. If the other members have kept accepting writes, the snapshot from this member is outdated.");
             }
 
             try
@@ -254,9 +255,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // Take the snapshot from the next member if this snapshot is damaged. Do the same if this snapshot differs from the other
-                // members' data, provided that the next member is healthy and at least three members are healthy. With only two healthy
-                // members, no majority shows whose data is correct.
+                // Discard this snapshot and try the next member in two cases. First, the snapshot is damaged. Second, the snapshot differs
+                // from the other members' data, the next member is healthy, and at least three members are healthy. Three are needed for a
+                // majority that shows which data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))
@@ -318,7 +319,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         Topology = context.Topology,
     };
 
-    // A host that is down only causes a warning, because it must not prevent the backup.
+    // Reads the files from the hosts that are saved with a backup. An unreachable host causes only a warning, so that the backup is still
+    // taken.
     private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
         string caPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");

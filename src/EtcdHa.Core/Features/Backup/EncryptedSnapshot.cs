@@ -183,7 +183,7 @@ internal static class EncryptedSnapshot
 
     private sealed class Passphrase(SecureString? secret) : IPasswordFinder
     {
-        // The returned copy of the passphrase does not stay in memory, because PemReader clears the array after use.
+        // Returning a plain copy of the passphrase is safe, because PemReader clears the array after use.
         public char[]? GetPassword() => secret is null ? null : SecretText.Use(secret, text => text.ToCharArray());
     }
 }

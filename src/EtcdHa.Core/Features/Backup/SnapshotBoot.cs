@@ -59,9 +59,11 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotBootFailed, session.HostName, why) { Subject = member };
 
-    // Returns the script that creates the snapshot test's directory on the host. If the workstation disconnects, the host deletes that
-    // directory 15 minutes after the last write. After a reboot, the next snapshot test deletes it. The script copies the etcd binaries
-    // from the member's process before the snapshot is uploaded, because that process may exit during the upload and its ID may be reused.
+    // Returns the script that prepares a host for a snapshot test. The script creates a temporary directory and copies the binaries of the
+    // running etcd into it. They are copied before the snapshot is uploaded, because etcd may exit during the upload and its process ID may
+    // be reused.
+    // If the workstation disconnects, the host deletes the directory 15 minutes after the last write. If the host reboots, the next
+    // snapshot test deletes the directory.
     private string PrepareScript(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
         needed={{(2 * length) + ReserveBytes}}

@@ -31,7 +31,7 @@ internal static class SnapshotDownload
                 saved = SnapshotReader.Read(file, path, cancellationToken);
                 return saved.Findings.All(f => f.Fault > EtcdSnapshotFault.ChecksumMismatch) ? Task.CompletedTask
                     : throw new EtcdClusterException(
-                        EtcdError.SnapshotCorrupt, member, "its checksum does not match the checksum that etcd sent");
+                        EtcdError.SnapshotCorrupt, member, "the downloaded file does not match the checksum that etcd sent");
             });
         return saved!;
     }

@@ -47,9 +47,9 @@ internal static class SnapshotVerifier
             }
         }
 
-        // Ignore a hash whose compact revision is older than the snapshot's, because that hash covers history that the snapshot no longer
-        // has. A member returns such a hash when it is queried for the revision that it has just compacted to. A compact revision of -1
-        // means that etcd has never compacted.
+        // Query each member's data hash. Ignore a hash whose compact revision is lower than the snapshot's compact revision, because that
+        // hash includes history that the snapshot lacks. A member returns such a hash if it has just compacted to the queried revision.
+        // etcd reports the compact revision -1 if it has never compacted.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
         EtcdDataHash[] hashes =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
@@ -61,7 +61,7 @@ internal static class SnapshotVerifier
         if (others > 0 && areFew)
         {
             warn($"{others} of {hashes.Length} members have data that differs from the snapshot and from the other members. "
-                + "Run Compare-EtcdData to find them.");
+                + "Run Compare-EtcdData to identify the members that differ.");
         }
 
         bool isAhead = newest?.LatestRevision < revision || newest?.CompactRevision < snapshot.CompactRevision;

@@ -6,8 +6,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Connects to a member's client and peer ports with a client certificate from each CA. These certificates are valid for one hour and are
-/// never copied to a host. They have no SANs, because etcd would compare a peer's SANs with its source address.
+/// Tests which CAs a member trusts during a CA rotation. It connects to the member's client and peer ports with temporary client
+/// certificates, one from the old CA and one from the new CA. These certificates are valid for one hour and are never copied to a host.
+/// They have no SANs, because etcd rejects a peer whose SANs do not include its source address.
 /// </summary>
 /// <param name="targetCaClient">Credentials signed by the CA that remains after the rotation, or null if that CA's key is not in the staging
 /// folder.</param>
@@ -20,7 +21,8 @@ internal sealed class CaProbes(
 
     public bool HasBothCas => targetCaClient is not null && outgoingCaClient is not null;
 
-    /// <returns>One result for each port and each CA whose key is available.</returns>
+    /// <summary>Tests whether a member's client and peer ports accept certificates from the old CA and from the new CA.</summary>
+    /// <returns>One result per port and CA. A CA whose private key is not available is not tested.</returns>
     /// <exception cref="EtcdConnectionException">A port does not answer, or presents an untrusted certificate.</exception>
     public async Task<IReadOnlyList<EtcdCaProbe>> QueryAsync(EtcdMember member, CancellationToken cancellationToken)
     {

@@ -20,7 +20,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     protected override ValueTask CloseAsync() => Rotator.DisposeAsync();
 
-    /// <summary>Returns the phases for the observed state.</summary>
+    /// <summary>Returns the phases of the CA rotation that have to run, given how far the rotation has progressed.</summary>
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public IReadOnlyList<Phase> PhasesOf(RotationState state) => state switch
     {
@@ -79,35 +79,36 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     private Phase[] TrustBothCas(RotationState state) =>
     [
-        new("trust-both-cas", "Restart one member at a time with the old and the new CA, and verify that it accepts clients of both")
+        new("trust-both-cas", "Make the members trust the old and the new CA. Restart and verify one member at a time")
         {
-            Pending = OnMembers($"write {Rotator.MemberCaPath}", "restart etcd, unless it trusts both CAs already"),
+            Pending = OnMembers($"write {Rotator.MemberCaPath}", "restart etcd, unless it already trusts the old and the new CA"),
             Apply = token => Rotator.TrustAsync(TrustBoth, areCutOff: false, token),
         },
-        CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state),
+        CopyToControlPlane("copy-both-cas", "Copy the old and the new CA certificate to the control plane", state),
     ];
 
     private Phase[] ReissueCertificates(RotationState state) =>
     [
-        new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected")
+        new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected to etcd")
         {
-            // A rollback does not check for unknown clients in advance, because it first makes the members trust both CAs again, which
-            // restores those clients' access.
+            // A CA rotation refuses to start while unknown clients are connected to etcd, because they could lose access. A rollback skips
+            // this early check: it first makes the members trust the old and the new CA again, which restores those clients' access.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // Copy the old and the new CA again. A control plane host that was added to the topology after the TrustBoth phase still has only
-        // one of them.
-        CopyToControlPlane("copy-both-cas", "Copy both CAs to the control plane", state)
+        // Copy the old and the new CA certificate to the control plane again. The TrustBoth phase of the rotation already copied them, but
+        // a control plane host that was added to the topology since then has only one of the two.
+        CopyToControlPlane("copy-both-cas", "Copy the old and the new CA certificate to the control plane", state)
             .When(request.Phase == Reissue && state.IsBeforeSigning),
 
-        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. A rollback needs this restart
-        // only if the old CA was already removed; otherwise, the API servers still trust the old CA.
+        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. When a CA rotation is rolled
+        // back, that CA is the old CA. The API servers still trust the old CA unless it was already removed, so a rollback restarts them
+        // only in that case.
         RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldCaRemoved)),
-        new Phase("keep-old-key", "Keep the old CA's key on its host for a rollback")
+        new Phase("keep-old-key", "Save a copy of the old CA's private key on the host that has the key, to allow a rollback")
         {
-            Pending = OnMembers($"copy ca.key, if the host has it, to {Rotator.OldKeyPath}"),
+            Pending = OnMembers($"if the host has ca.key, copy that file to {Rotator.OldKeyPath}"),
             Apply = Rotator.KeepOldKeyAsync,
         }.When(state is { IsBeforeSigning: true, HasOldKey: false } && !request.IsRollback),
         new("switch-signer", $"Make {Target} the signing CA")
@@ -117,7 +118,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         new("reissue-certificates", "Reissue the members' certificates without a restart, and verify that etcd presents them")
         {
-            Pending = OnMembers($"replace the certificates in {Topology.CertificatesDirectory} that {Outgoing} signed"),
+            Pending = OnMembers($"replace the certificates signed by {Outgoing} in {Topology.CertificatesDirectory}"),
             Apply = Rotator.ReissueAsync,
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state),
@@ -125,28 +126,29 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     private Phase[] RemoveOutgoingCa(RotationState state) =>
     [
-        new("check-certificates", $"Verify that no member uses a certificate of {Outgoing}, and that no unknown client is connected")
+        new("check-certificates", $"Verify that no member uses a certificate from {Outgoing}, and that no unknown client is connected")
         {
             Preconditions = request.IsRollback || state.Begun is null or TrustBoth ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToRemoveCaAsync(state, token),
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state)
             .When(request.Phase == RemoveOldCa || state.Begun == RemoveOldCa),
-        new("remove-outgoing-ca", $"Restart one member at a time to trust only {Target}, and verify that it rejects {Outgoing}")
+        new("remove-outgoing-ca", $"Make the members trust only {Target}. Restart one at a time, and verify that each rejects {Outgoing}")
         {
-            Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it rejects {Outgoing} already"),
+            Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it already rejects certificates from {Outgoing}"),
             Apply = token => Rotator.TrustAsync(RemoveOldCa, areCutOff: false, token),
         },
-        CopyToControlPlane("copy-remaining-ca", $"Copy only {Target} to the control plane", state),
+        CopyToControlPlane("copy-remaining-ca", $"Copy a CA file that contains only {Target} to the control plane", state),
 
-        // An interrupted replacement of an expired CA resumes at this point. The API servers may then still trust only the expired CA, so
-        // restart them.
+        // Restart the API servers if the CA that is being replaced has expired. If an earlier attempt to replace that CA was interrupted,
+        // the API servers may still trust only the expired CA.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
         CompareData(),
         DeleteOldKey(),
     ];
 
-    // With an expired CA, the members reject all clients and there is no quorum to protect, so all members get the new CA at once.
+    // Returns the phases that replace an expired CA. All members get the new CA at the same time instead of one by one. There is no
+    // availability to protect, because members with an expired CA already reject all clients.
     private Phase[] ReplaceExpiredCa(RotationState state) =>
     [
         new("replace-certificates", "Give every member the new CA and new certificates")

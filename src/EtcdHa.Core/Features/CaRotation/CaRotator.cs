@@ -21,7 +21,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     // How long to wait for the cluster to be healthy before a rotation starts.
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(30);
 
-    // How long to wait for a healthy member to accept and reject the expected client certificates.
+    // How long to wait until a healthy member accepts client certificates from the CAs that it should trust, and rejects the others.
     private static readonly TimeSpan VerificationTimeout = TimeSpan.FromSeconds(15);
 
     private readonly StagingFolder _folder = context.Staging;
@@ -37,6 +37,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     public string OldKeyPath => _oldKey.Path;
 
+    /// <summary>Inspects the staging folder and the hosts, and returns the current state of the CA rotation.</summary>
     /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>.</exception>
     public async Task<RotationState> ObserveAsync(CancellationToken cancellationToken)
     {
@@ -45,8 +46,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return new() { IsCleanupOnly = true };
         }
 
-        // Validate -Phase before connecting to any control plane host. This call throws if the requested phase of the CA rotation is out of
-        // order.
+        // The stages of a CA rotation must run in order. RotationOrder.Of throws if -Phase requests a stage out of order. Check this before
+        // connecting to any control plane host.
         EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Phase, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
@@ -108,8 +109,11 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public Task RequireKnown(IReadOnlyList<string> unknownClients) => unknownClients.Count == 0 ? Task.CompletedTask
         : throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
 
-    /// <exception cref="EtcdHaException"><c>CaKeyMissing</c>, <c>UnknownClientsConnected</c>,
-    /// <c>CaVerificationFailed</c>.</exception>
+    /// <summary>
+    /// Checks that the CA rotation can safely start reissuing certificates: the signing CA's key is available, the members trust both CAs,
+    /// and no unknown client would be locked out.
+    /// </summary>
+    /// <exception cref="EtcdHaException"><c>CaKeyMissing</c>, <c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToSignAsync(RotationState state, CancellationToken cancellationToken)
     {
         if (state.IsBeforeSigning)
@@ -117,8 +121,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // A rollback cannot lock out unknown clients, because they still trust the old CA. So skip this check in a rollback, unless the old
-        // CA was already removed.
+        // Check for etcd clients that EtcdHa does not know, because the CA rotation would lock them out. A rollback returns to the old CA,
+        // which those clients still trust. So a rollback needs this check only if the old CA was already removed.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
@@ -131,6 +135,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
+    /// <summary>
+    /// Checks that the CA that is being replaced can be removed: no unknown client is connected, and all members use reissued certificates.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToRemoveCaAsync(RotationState state, CancellationToken cancellationToken)
     {
@@ -349,16 +356,16 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // Skip connections from the member's own address. The other members need no such filter, because they connect to the
-                    // peer port, not the client port.
+                    // Do not count connections from the member's own address as clients. Connections from other members do not appear in
+                    // this list, because they go to the peer port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // Detect an API server on the member's host by its process. Its connections come from the member's own address, so the loop
-                // above skips them.
+                // Check for a running API server process on the member's host. The loop above misses such an API server, because the loop
+                // skips connections from the member's own address.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -378,7 +385,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         ];
     }
 
-    // The module never copies a key from a host. It only reports where the key is.
+    // Throws if the staging folder lacks the key of the CA that must sign the certificates. If a host has a copy of that key, reports the
+    // copy's path, but never downloads the key.
     private async Task RequireKeyAsync(CancellationToken cancellationToken)
     {
         if (request.IsRollback && !_rotation.HasOldKey)

@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// The backup of the old CA's key on a host. The host may have the only copy, so the key is kept there under another name for as long as a
-/// rollback is possible.
+/// The backup copy of the old CA's private key that a CA rotation keeps on a host. That host may have the only copy of the key, so the
+/// backup is kept for as long as the rotation can be rolled back.
 /// </summary>
 internal sealed class OldCaKey(EtcdTopology topology)
 {

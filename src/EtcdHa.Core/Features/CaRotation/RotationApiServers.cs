@@ -24,7 +24,7 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
             if (host is { RestartObstacle: { } obstacle, Found.Processes.Count: > 0 })
             {
                 context.Events.Warning($"{host.HostName}: the API server cannot be restarted automatically, because {obstacle}. "
-                    + $"The rotation will stop when you need to restart it{Rollout.OutageNotice}.");
+                    + $"The CA rotation will pause at the point where you must restart it manually{Rollout.OutageNotice}.");
             }
             else if (host.RestartObstacle is { } reason)
             {

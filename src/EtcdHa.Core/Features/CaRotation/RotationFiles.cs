@@ -67,7 +67,10 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         return (state, StepComparer.Compare([.. desired], state));
     }
 
-    /// <summary>Writes the CA files that differ. A running etcd reads them only after a restart.</summary>
+    /// <summary>
+    /// Copies the CA files from the staging folder to a member's host if the host's copies differ. A running etcd reads the new files only
+    /// after a restart.
+    /// </summary>
     public async Task<EtcdStepResult[]> PlaceAsync(EtcdMember member, HostSession session, CancellationToken cancellationToken)
     {
         (HostState state, IReadOnlyList<StepChange> changes) = await CompareAsync(member, session, cancellationToken);

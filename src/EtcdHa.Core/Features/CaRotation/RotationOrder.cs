@@ -7,8 +7,8 @@ internal static class RotationOrder
         [EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue, EtcdCaRotationPhase.RemoveOldCa];
 
     /// <summary>
-    /// Returns the phases to run. A full rotation resumes with the phase that was started last, because each phase skips work that is
-    /// already done.
+    /// Returns the phases of a CA rotation that have to run. If all phases are requested, an interrupted rotation resumes with the phase
+    /// that was started last. Repeating that phase is safe, because a phase skips work that is already done.
     /// </summary>
     /// <param name="begun">The phase that was started last, or null if no rotation is in progress.</param>
     /// <param name="isRollback">Whether the rotation is being rolled back.</param>
@@ -18,7 +18,7 @@ internal static class RotationOrder
         EtcdCaRotationPhase first = begun ?? EtcdCaRotationPhase.TrustBoth;
         bool isInOrder = begun is null ? requested is EtcdCaRotationPhase.All or EtcdCaRotationPhase.TrustBoth && !isRollback
             : requested == EtcdCaRotationPhase.All || requested == first || requested == first + 1;
-        string found = begun is null ? "no rotation is in progress" : $"the last phase that was started is {begun}";
+        string found = begun is null ? "no CA rotation is in progress" : $"the CA rotation has reached the phase {begun}";
         return !isInOrder ? throw new EtcdClusterException(EtcdError.CaRotationOutOfOrder, isRollback ? "Undo" : requested, found)
             : requested == EtcdCaRotationPhase.All ? All[Array.IndexOf(All, first)..]
             : [requested];

@@ -12,7 +12,8 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
     private readonly CaProbes _probes = Probes(phase, context.Topology, rotation, context.Hosts);
 
     /// <summary>
-    /// Whether the keys of both CAs are available. If not, the probes cannot show whether a member accepts the CA whose key is missing.
+    /// Whether the private keys of both the old and the new CA are available. Testing whether a member trusts a CA requires that CA's
+    /// private key.
     /// </summary>
     public bool CanProbeBothCas => _probes.HasBothCas;
 
@@ -35,6 +36,9 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
         }
     }
 
+    /// <summary>
+    /// Waits until a member accepts or rejects client certificates from the old and the new CA as the CA rotation expects.
+    /// </summary>
     /// <param name="time">How long to retry before the verification fails.</param>
     /// <exception cref="EtcdClusterException"><c>CaVerificationFailed</c>.</exception>
     public async Task<IReadOnlyList<EtcdCaProbe>> RequireAsync(EtcdMember member, TimeSpan time, CancellationToken cancellationToken)
@@ -46,9 +50,9 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     public void Dispose() => _probes.Dispose();
 
-    // Returns whether a member accepted a test certificate that it should reject in this phase of the CA rotation, or the reverse. In the
-    // Reissue phase, only the test certificate from the CA that the rotation keeps is evaluated. During a rollback, some members may never
-    // have trusted the other CA.
+    // Returns whether a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation. After TrustBoth, the
+    // member must accept both CAs. After Reissue, it must accept the CA that is kept; the second CA is not evaluated, because in a rollback
+    // some members may never have trusted it. After RemoveOldCa, the member must accept only the CA that is kept.
     private bool IsUnexpected(EtcdCaProbe probe) => phase switch
     {
         EtcdCaRotationPhase.TrustBoth => !probe.IsAccepted,

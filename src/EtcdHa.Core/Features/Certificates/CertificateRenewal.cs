@@ -21,7 +21,8 @@ namespace EtcdHa.Core.Features.Certificates;
 /// </summary>
 internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 {
-    // How long a member may still serve its old certificate, or refuse a new peer certificate, before that is an error.
+    // How long to wait, after a member's certificate files are replaced, for the member to present its new certificate and for the other
+    // members to accept its new peer certificate. After this time, the renewal fails.
     private static readonly TimeSpan ServedTimeout = TimeSpan.FromSeconds(3);
 
     // The timeout for one request, including an SSH login.
@@ -30,8 +31,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. True as soon as any
-    // member's keys are missing, because an interrupted renewal may have left the keys of other members in the folder.
+    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. One member without keys
+    // is enough to make this true. The keys of the other members may be leftovers of an interrupted renewal.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
     /// <summary>
@@ -110,12 +111,13 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Renews one member's certificates. Waits until the member serves them and accepts the new client certificate, and until every member
-    /// that was healthy before is healthy.
+    /// Renews one member's certificates and verifies the renewal. Waits until the member presents the new certificates and accepts the new
+    /// client certificate. Also waits until all previously healthy members are healthy again.
     /// </summary>
-    /// <returns>One row per certificate.</returns>
-    /// <exception cref="EtcdCertificateException"><c>CertificateNotReloaded</c>: the process that listens on the port does not read these
-    /// files.</exception>
+    /// <returns>One result per renewed certificate.</returns>
+    /// <exception cref="EtcdCertificateException"><c>CertificateNotReloaded</c>: the process on the member's port does not use the renewed
+    /// certificate files.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>RenewalVerificationFailed</c>.</exception>
     /// <exception cref="EtcdTimeoutException"><c>RenewalVerificationFailed</c>.</exception>
     public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
@@ -152,7 +154,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Replaces one member's certificates without verification. Use it when etcd rejects all clients until it is restarted.
+    /// Replaces one member's certificates, without checking afterwards that etcd uses them. Use this method when that check is impossible,
+    /// because etcd rejects all clients until its next restart.
     /// </summary>
     public async Task ReplaceAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
@@ -234,8 +237,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
-    // Checks whether the staging folder's certificate differs from the host's and is not older. It can be older if another workstation has
-    // renewed the host's certificate.
+    // Checks whether the staging folder has a new certificate for a member's host. A staged certificate is new if it differs from the
+    // host's certificate and is not older. The age matters because another workstation may have renewed the host's certificate.
     private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
@@ -377,8 +380,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
-        // Expect a response from the member only if it responded before the renewal, or if it gets a new server certificate. A member that
-        // keeps an expired server certificate cannot be queried.
+        // Require the member to answer after the renewal only if it answered before, or if its server certificate was renewed. Otherwise,
+        // the member may still have an expired server certificate, which makes every query fail.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Features.Certificates;
 internal static class MemberCertificates
 {
     /// <summary>
-    /// Returns one row for each certificate file of a member and for each certificate that its ports presented. Each file is compared with
-    /// the corresponding presented certificate.
+    /// Returns one result for each certificate file on a member's host, and one for each certificate that the member presented in a TLS
+    /// handshake. A file's result also shows whether the member presented a different certificate.
     /// </summary>
     /// <param name="place">A template for the results, with the values that all of the member's certificates share.</param>
     /// <param name="files">The certificate files on the host, or null if the host could not be inspected.</param>

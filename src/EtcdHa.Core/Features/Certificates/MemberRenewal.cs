@@ -20,6 +20,9 @@ internal enum RenewalSource
     /// <summary>An external CA signed the certificates, and they were imported into the staging folder.</summary>
     Imported,
 
-    /// <summary>An external CA has yet to sign the certificates. Only keys and signing requests can be created.</summary>
+    /// <summary>
+    /// The new certificates must be signed by an external CA, which has not happened yet. EtcdHa can only create the private keys and
+    /// signing requests.
+    /// </summary>
     Requests,
 }

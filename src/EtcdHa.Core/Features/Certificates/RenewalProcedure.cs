@@ -64,7 +64,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         {
             context.Events.Warning(
                 $"The topology's certificateValidityPeriod is only {Topology.CertificateValidity.TotalDays:0.#} days, which is not longer "
-                + "than -Within. The renewed certificates are due again immediately.");
+                + "than -Within. The renewed certificates will immediately be due for renewal again.");
         }
 
         (_request, _desired) = (request, request.ApplyTo(Topology));
@@ -163,8 +163,8 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         }
 
         Context.Events.Warning(
-            "Nothing was changed on the hosts, because the CA key is not in the staging folder. Have the requests signed, import the "
-            + "certificates with Import-EtcdCertificate, and run Update-EtcdCertificate again.");
+            "Nothing was changed on the hosts, because the CA key is not in the staging folder. Have your CA sign the certificate "
+            + "signing requests, import the certificates with Import-EtcdCertificate, and run Update-EtcdCertificate again.");
     }
 
     // A failure on one host does not stop the renewal on the other hosts.

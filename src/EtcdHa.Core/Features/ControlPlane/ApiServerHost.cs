@@ -169,9 +169,9 @@ internal sealed class ApiServerHost(
         return why;
     }
 
-    // Restarts a kubelet that does not start the new API server pod. A kubelet that has never reached an API server deletes no pods, so the
-    // new static pod would wait forever for the old pod to go away. The restart makes the kubelet forget the old pod and its
-    // CrashLoopBackOff delay.
+    // Restarts the kubelet when it fails to start the new API server pod. This happens if the kubelet has never reached an API server: the
+    // kubelet then does not delete the old pod, and the new static pod waits forever. After a restart, the kubelet has forgotten the old
+    // pod and its CrashLoopBackOff delay.
     private async Task RestartKubeletAsync(CancellationToken cancellationToken)
     {
         log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");

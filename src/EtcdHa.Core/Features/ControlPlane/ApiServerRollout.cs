@@ -7,7 +7,7 @@ internal interface IApiServer
 {
     string HostName { get; }
 
-    /// <returns>Whether the API server is ready, or null if the SSH login to its host fails.</returns>
+    /// <summary>Checks whether the API server is ready. Returns null if the SSH login to its host fails.</summary>
     Task<bool?> IsReadyAsync(CancellationToken cancellationToken);
 }
 

@@ -31,7 +31,7 @@ internal sealed class ApiServerUpdate(
 
     private HostApiServer Found => server.Found;
 
-    /// <summary>Whether the endpoints in the manifest differ from the members' client URLs.</summary>
+    /// <summary>Whether the etcd endpoints in the API server's manifest differ from the members' client URLs.</summary>
     public bool IsDue => _desired != Found.Text;
 
     /// <summary>Inspects the host. Changes nothing.</summary>
@@ -72,8 +72,8 @@ internal sealed class ApiServerUpdate(
         StagedClient staged = client.ClientOf(member);
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
-        // If the API server is only restarted and its endpoints stay the same, one healthy etcd member is enough. After a restore, a lost
-        // member may still be waiting for repair.
+        // Normally the API server must be able to use every etcd member. If it is only restarted with unchanged endpoints, one healthy
+        // member is enough. This exception is needed after a restore, when a lost member may not have been repaired yet.
         return DescribeUnusableMembers(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
             ? throw Refused(EtcdError.ApiServerEndpointCheckFailed, unserved)
             : staged;

@@ -53,9 +53,9 @@ internal static class ClientFilesCopier
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
-    // Throws if the control plane host has a newer client certificate than the staging folder, which means that the folder is outdated.
-    // Other checks for an outdated folder inspect only the members' hosts. The host's certificate is accepted if the staging folder has the
-    // same certificate for any member.
+    // Throws if the staging folder is outdated, which shows in a newer etcd client certificate on the control plane host. The general check
+    // for an outdated staging folder misses this case, because it inspects only the etcd hosts. A certificate that the staging folder also
+    // has, for any member, is always accepted.
     private static async Task RefuseOlderAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {

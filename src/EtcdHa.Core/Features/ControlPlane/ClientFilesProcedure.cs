@@ -29,16 +29,16 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         (EtcdSshTarget Host, ResolvedSshTarget Target)[] hosts =
             [.. Hosts.Select(host => (host, Target: Context.Ssh.Targets.Resolve(host, Topology))).DistinctBy(h => h.Target.ToString())];
-        return Task.FromResult(new ProcedurePlan($"Copy ca.crt and the API server's client certificate of {member}",
+        return Task.FromResult(new ProcedurePlan($"Copy ca.crt and {member}'s apiserver-etcd-client certificate",
         [
-            new("copy-client-files", "Copy the files that differ to the control plane hosts")
+            new("copy-client-files", "Copy the missing or changed etcd client certificate files to the control plane hosts")
             {
                 Preconditions = Context.Settings.IsDryRun ? [] : [token => Task.Run(Read, token)],
                 Pending =
                 [
                     .. Change.OnHosts(
                         hosts.Select(h => h.Target.ToString()), $"write etcd/ca.crt and apiserver-etcd-client.crt and .key in {directory}"),
-                    .. Change.OnWorkstation("record the hosts in the topology"),
+                    .. Change.OnWorkstation("add the control plane hosts to the topology"),
                 ],
                 Apply = token => CopyAsync(hosts, token),
             },
@@ -60,7 +60,7 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
                 async (_, _) => results[i] = await CopyAsync(host, target, token), token);
         });
 
-        // All results carry the same topology, so that the next cmdlet in the pipeline sees one cluster.
+        // Give the result of every host the same topology, so that the next cmdlet in the pipeline treats the results as one cluster.
         Topology = With(Topology, Hosts);
         results.OfType<EtcdClientFiles>().ToList().ForEach(files => Context.Events.Detail(files with { Topology = Topology }));
     }
@@ -69,8 +69,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         Context.Events.Verbose($"connecting to {target.ToPath()}");
 
-        // Give this host its own HostRun, so that its journal records whether this host succeeded. The outcome of the whole command is not
-        // yet known when this host's session closes.
+        // Track success separately for each host (HostRun), and write that outcome to the host's journal. The outcome of the whole command
+        // cannot be used, because it is not yet known when the host's session closes.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
@@ -92,8 +92,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDirectory = directory };
 
-        // Unless the operator specified the hosts for this command, do not overwrite a host that the topology already lists. The existing
-        // entry may use relative paths, which would be lost.
+        // Keep the topology's existing entry for a control plane host, unless the operator passed the hosts as a parameter. Overwriting the
+        // entry would lose any relative paths in its SSH settings.
         return copy.WithControlPlaneHosts(hosts.Where(h => given is not null || copy.FindControlPlaneHost(h) is null));
     }
 

@@ -103,7 +103,8 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Returns a member's client certificate from the staging folder, or issues one for this host if the key is not staged.
+    /// Returns a member's API server client certificate from the staging folder. If the folder does not have the certificate's private key,
+    /// issues a new certificate for the control plane host instead.
     /// </summary>
     public StagedClient ClientOf(EtcdMember member)
         => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Issue(member);

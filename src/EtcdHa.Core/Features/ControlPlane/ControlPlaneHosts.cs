@@ -23,7 +23,8 @@ internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clie
 {
     private readonly Dictionary<EtcdSshTarget, ControlPlaneHost> _open = [];
 
-    /// <exception cref="EtcdSshException">The host cannot be reached, its key is refused, or it refuses the login.</exception>
+    /// <summary>Returns the SSH connection to a control plane host, and connects if necessary.</summary>
+    /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     public async Task<ControlPlaneHost> OpenAsync(EtcdSshTarget host, CancellationToken cancellationToken)
     {
         if (_open.TryGetValue(host, out ControlPlaneHost? open))

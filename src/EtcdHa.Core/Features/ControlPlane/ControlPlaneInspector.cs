@@ -47,15 +47,13 @@ internal static class ControlPlaneInspector
         ]);
     }
 
-    /// <summary>
-    /// Checks whether the API server's manifest lists at least one member of the topology as an etcd endpoint. The rows come from
-    /// <see cref="InspectApiServerAsync"/>.
-    /// </summary>
+    /// <summary>Checks whether the API server's manifest lists at least one member of the topology as an etcd endpoint.</summary>
+    /// <param name="rows">The endpoints that <see cref="InspectApiServerAsync"/> returned.</param>
     public static bool UsesMembers(IEnumerable<EtcdExternalEndpoint> rows) => rows.Any(
         r => r is { Source: EtcdExternalSource.Manifest, State: not (EtcdExternalState.NotMember or EtcdExternalState.Missing) });
 
-    /// <summary>Compares the endpoints in kubeadm's configuration with the members.</summary>
-    /// <param name="source">The name of the configuration in error messages.</param>
+    /// <summary>Compares the etcd endpoints in kubeadm's ClusterConfiguration with the topology's members.</summary>
+    /// <param name="source">The name under which error messages refer to the ClusterConfiguration.</param>
     /// <exception cref="EtcdTopologyException">See <see cref="ObservedExternalEtcd.Read"/>.</exception>
     public static async Task<IReadOnlyList<EtcdExternalEndpoint>> InspectKubeadmConfigAsync(
         HostSession session, EtcdTopology topology, string text, string source, CancellationToken cancellationToken)

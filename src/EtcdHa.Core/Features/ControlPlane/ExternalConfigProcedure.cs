@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <param name="Kubeadm">kubeadm's ClusterConfiguration; null if no host can read it.</param>
 internal sealed record ExternalConfigState(IReadOnlyDictionary<ApiServerUpdate, EtcdMember> Servers, KubeadmConfigUpdate? Kubeadm);
 
-/// <summary>Points the API servers and kubeadm's configuration at the members of the topology.</summary>
+/// <summary>Sets the etcd endpoints of the API servers and of kubeadm's ClusterConfiguration to the members of the topology.</summary>
 internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember clientMember) : Procedure<ExternalConfigState>(context)
 {
     private readonly ControlPlaneHosts _hosts = new(context, clientMember);
@@ -16,7 +16,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
     /// <summary>Whether an API server may be reconfigured even if none of its current etcd endpoints belongs to this cluster.</summary>
     public bool MayReplaceOtherEtcd { get; init; }
 
-    /// <summary>Whether to also restart API servers that already use the members.</summary>
+    /// <summary>Whether to also restart API servers whose etcd endpoints already match the topology.</summary>
     public bool AlwaysRestarts { get; init; }
 
     private string Endpoints => string.Join(", ", Topology.ClientUrls());

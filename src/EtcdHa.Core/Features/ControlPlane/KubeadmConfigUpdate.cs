@@ -14,10 +14,10 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
     private IReadOnlyList<string> _old = [];
     private string? _desired;
 
-    /// <summary>Whether the configured endpoints differ from the members' client URLs.</summary>
+    /// <summary>Whether the etcd endpoints in kubeadm's ClusterConfiguration differ from the members' client URLs.</summary>
     public bool IsDue => _desired != found.Text;
 
-    /// <summary>Compares the configured endpoints with the members. Changes nothing.</summary>
+    /// <summary>Compares the etcd endpoints in kubeadm's ClusterConfiguration with the topology's members. Changes nothing.</summary>
     public async Task ObserveAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdExternalEndpoint> rows =
@@ -27,8 +27,10 @@ internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingP
             : ObservedExternalEtcd.With(found.Text, KubeadmConfigMap.Name, topology.ClientUrls());
     }
 
-    /// <summary>Writes the configuration if it differs, and reads it back to verify the change.</summary>
-    /// <returns>The result, or null if the configuration could not be written and is unchanged.</returns>
+    /// <summary>
+    /// Updates the etcd endpoints in the kubeadm-config ConfigMap if they are outdated, and reads the ConfigMap back to verify the change.
+    /// </summary>
+    /// <returns>A description of the update, or null if the ConfigMap could not be written and is unchanged.</returns>
     public async Task<EtcdExternalConfigUpdate?> RunAsync(CancellationToken cancellationToken)
     {
         bool isWritten = !IsDue || (_desired is not null && await found.WriteAsync(session, _desired, cancellationToken)

@@ -139,8 +139,8 @@ internal sealed partial class ClusterImporter(
         throw new EtcdCertificateException(EtcdError.HostCaKeyNotFound, found.CaKeys[0].Path);
     }
 
-    // Orders the members as in kubeadmcfg.yaml, which is updated at each membership change. A manifest still has the order from its
-    // member's first start.
+    // Sorts the members in the order of the member list in kubeadmcfg.yaml. The manifests are not used for this, because only
+    // kubeadmcfg.yaml is updated when members are added or removed.
     private static IEnumerable<EtcdMember> InConfiguredOrder(EtcdTopology topology, string config)
     {
         return topology.Members.All(m => PlaceOf(m) >= 0) ? topology.Members.OrderBy(PlaceOf) : topology.Members;
@@ -158,8 +158,8 @@ internal sealed partial class ClusterImporter(
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    // Finds the member whose host has the CA key. If several hosts have the key, prefers the caKeyHost of the topology that the import
-    // started with. The copies on other hosts are later reported as differences from the topology.
+    // Finds the member whose host has the CA key. If several hosts have the key, prefers the host that the original topology names as
+    // caKeyHost. Copies of the key on other hosts are later reported as drift.
     private async Task<string> FindCaKeyHostAsync(
         ClusterHosts hosts, IReadOnlyList<(EtcdMember Host, string Path)> places, CancellationToken cancellationToken)
     {
@@ -176,8 +176,8 @@ internal sealed partial class ClusterImporter(
         return EtcdTopology.NoCaKeyHost;
     }
 
-    // If all hosts have the same additional KubeletConfiguration fields, put those in the topology. All other kubelet options are copied
-    // from the topology that the import started with, not read from the hosts.
+    // Sets the kubelet options of the imported topology. Additional KubeletConfiguration fields are taken from the hosts, if all hosts have
+    // the same fields. All other kubelet options are copied from the original topology.
     private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
     {
         Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]
@@ -248,7 +248,8 @@ internal sealed partial class ClusterImporter(
             : new(entry.Name, host) { SshTarget = first with { HostName = host, HostKeyFingerprint = null, HostKeyPolicy = null } };
     }
 
-    // An SSH target that only repeats the member's address is omitted.
+    // Returns the SSH target to store for a member in the imported topology. Returns null if the target is just the member's address, which
+    // is the default.
     private static EtcdSshTarget? TargetOf(EtcdMember member, EtcdMember host)
         => host.SshTarget == new EtcdSshTarget(member.Address, null, null) ? null : host.SshTarget;
 
@@ -270,8 +271,8 @@ internal sealed partial class ClusterImporter(
     private static ObservedSettings Settings(
         string? kubernetesVersion, IReadOnlyList<ObservedHost> hosts, IReadOnlyDictionary<string, string> certificates)
     {
-        // Read kubeadmcfg.yaml from any host that has it, because the kubeadm HA etcd guide puts the file in a different place on the first
-        // host.
+        // Use the first kubeadmcfg.yaml that was found on any host. The file may not have been found on the first host, because the kubeadm
+        // HA etcd guide stores the file in a different directory there.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = Certificate(certificates, KubeadmCertificates.ServerName);
         TimeSpan? ofCa = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));
@@ -289,9 +290,9 @@ internal sealed partial class ClusterImporter(
         string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;
     }
 
-    // Infers the configured validity period from a certificate. kubeadm 1.28 and later backdate certificates by five minutes, so those
-    // minutes are ignored. Returns null unless the period is a whole number of hours, because any other period means that the certificate
-    // was shortened to its CA's expiry.
+    // Infers the configured validity period from a certificate's dates. Ignores the five minutes by which kubeadm 1.28 and later backdate a
+    // certificate. Returns null if the period is not a whole number of hours: such a certificate was cut short to expire with its CA, so it
+    // does not show the configured period.
     private static TimeSpan? ValidityOf(CertificateDocument? certificate)
     {
         TimeSpan lifetime = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;

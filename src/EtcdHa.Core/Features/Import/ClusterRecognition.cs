@@ -2,7 +2,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>Identifies the cluster that a stale topology describes, when its hosts may now belong to different clusters.</summary>
+/// <summary>
+/// Determines which cluster an outdated topology describes. This is needed because the topology's hosts may now belong to different
+/// clusters.
+/// </summary>
 internal static class ClusterRecognition
 {
     /// <summary>
@@ -19,8 +22,8 @@ internal static class ClusterRecognition
         IGrouping<string, SurveyedHost>? known = clusters.FirstOrDefault(
             g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
 
-        // A restore changes the cluster ID but keeps the CA and the member names, so also recognize the cluster by those two. If the hosts
-        // have different cluster IDs, prefer the majority's ID, because a host that missed the restore still has the old ID.
+        // A restore changes the cluster ID, so also recognize the cluster by its CA and member names, which a restore keeps. If the hosts
+        // have different cluster IDs, prefer the ID that most hosts have: a host that missed the restore still has the old ID.
         string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
         IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
         string? id = related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
@@ -29,8 +32,8 @@ internal static class ClusterRecognition
             return id;
         }
 
-        // If the cluster was both restored and given a new CA, only its member names still match the topology. Names are weak evidence, so
-        // rely on them only if every host of the topology has responded.
+        // After both a restore and a CA replacement, the cluster can be recognized only by its member names. Another cluster could use the
+        // same names, so rely on the names only if every host of the topology has responded.
         if (clusters.Length > 0)
         {
             return hosts.Count == stale.Members.Count ? clusters.FirstOrDefault(IsMajority)?.Key : null;

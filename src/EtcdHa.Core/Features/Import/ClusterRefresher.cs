@@ -33,8 +33,8 @@ internal sealed class ClusterRefresher(
             ImportedStaging.RequireEmptyOrImported(stagingPath);
         }
 
-        // Ignore the staging folder if it belongs to another cluster. Otherwise, if that cluster now uses one of the topology's addresses,
-        // it could be mistaken for the cluster that is being refreshed.
+        // Ignore a staging folder that belongs to a different cluster. That cluster may now use one of the topology's addresses. With its
+        // CA and cluster ID, the refresh could then pick the wrong cluster.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
         string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
@@ -129,8 +129,8 @@ internal sealed class ClusterRefresher(
         {
             events.Progress(member, "Inspecting");
 
-            // Use a new ClusterHosts for each host. ClusterHosts keeps one connection per member name, but a replaced member has an old and
-            // a new host under the same name.
+            // Connect to each host with a separate ClusterHosts instance. One instance keeps only one connection per member name, but the
+            // old and new hosts of a replaced member share a name.
             await using ClusterHosts hosts = Connect();
             _hosts[member.Address] = await SurveyedHost.InspectAsync(await hosts.OpenAsync(member, token), given, member, token);
         },
@@ -231,8 +231,8 @@ internal sealed class ClusterRefresher(
         HostKeyPolicy = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
     };
 
-    // Builds a topology member from an entry of etcd's member list. The new member is based on the member of the outdated topology that has
-    // the same name. If the member was renamed, it is matched by its address instead.
+    // Builds a member for the refreshed topology from an entry of etcd's member list. The member keeps its settings from the outdated
+    // topology. It is looked up there by name or, if it was renamed, by address.
     private EtcdMember Member(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, SurveyedHost? host)
     {
         MemberUrl url = UrlOf(entry);

@@ -53,8 +53,8 @@ internal static class HostSettings
         };
     }
 
-    // Returns the settings of one host as a topology with only that member. The manifest takes precedence, because kubeadmcfg.yaml is in
-    // the home directory of one SSH user and may be outdated.
+    // Returns the settings found on one host, as a topology that contains only that host's member. If the host's manifest and
+    // kubeadmcfg.yaml disagree, the manifest wins, because kubeadmcfg.yaml is in one user's home directory and may be outdated.
     private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, SurveyedHost host)
     {
         if (FromConfig(topology, member, host) is { } configured && MatchesManifest(configured, host))
@@ -145,8 +145,8 @@ internal static class HostSettings
         }
     }
 
-    // Splits a list setting that was read from the hosts, such as the extra arguments, into one list that all members share and one list
-    // per member.
+    // Takes a list-valued setting that was read from every host, such as etcd's extra arguments. Splits the items into a shared list for
+    // all members, and a separate list for each member.
     private static (IReadOnlyList<T> Shared, Dictionary<string, IReadOnlyList<T>> Own) Split<T>(
         EtcdTopology topology, Dictionary<string, EtcdTopology> views, Func<EtcdTopology, IReadOnlyList<T>> ofTopology,
         Func<EtcdMember, IReadOnlyList<T>> ofMember, Func<T, string> name)
@@ -181,7 +181,8 @@ internal static class HostSettings
             .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
-        // If a member's host was not inspected, assume that the member also has the new SANs that were found on all inspected hosts.
+        // Collect the SANs that every inspected host has but that the topology's members do not list yet. Members whose hosts were not
+        // inspected are assumed to have these SANs too.
         string[] added = found.Count < 2 ? []
             : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
         return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>
@@ -190,8 +191,9 @@ internal static class HostSettings
             : [.. sans.Except(shared)]));
     }
 
-    // Returns the extra SANs of one certificate, in the order of kubeadmcfg.yaml. An IP address is included only if kubeadmcfg.yaml or the
-    // topology also lists it, because the certificate of a moved member still contains the old address.
+    // Returns the extra SANs of one certificate on a host, in the order of kubeadmcfg.yaml. After a member's address has changed, its
+    // certificate still contains the old address. An IP address is therefore returned only if kubeadmcfg.yaml or the topology also lists
+    // that address.
     private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
     {
         string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);

@@ -14,10 +14,12 @@ internal sealed record ImportedCertificates(
     public byte[]? CaKey { get; init; }
 }
 
-/// <summary>The staging folder of an imported cluster. The members' keys stay on their hosts.</summary>
+/// <summary>
+/// Creates the staging folder for a cluster that Import-EtcdCluster takes over. The members' private keys are not copied from their hosts.
+/// </summary>
 internal static class ImportedStaging
 {
-    /// <summary>Throws unless the folder is empty or contains an earlier import.</summary>
+    /// <summary>Throws unless the staging folder is empty or was created by an earlier Import-EtcdCluster.</summary>
     /// <exception cref="EtcdStagingException"><c>StagingFolderNotEmpty</c>.</exception>
     public static void RequireEmptyOrImported(string stagingPath)
     {

@@ -47,13 +47,17 @@ internal sealed record ObservedHost(
 
         """;
 
-    /// <summary>The additional settings in the KubeletConfiguration at the default path, as JSON, or null if there are none.</summary>
+    /// <summary>
+    /// The custom kubelet settings that were found on the host, as JSON; null if there are none. They are read from the
+    /// KubeletConfiguration file at EtcdHa's default path.
+    /// </summary>
     public string? KubeletSetting { get; init; }
 
     /// <summary>Whether the member has <c>--force-new-cluster</c>.</summary>
     public bool ForcesNewCluster { get; init; }
 
-    /// <summary>The paths of the member's certificates and keys, according to etcd's settings.</summary>
+    /// <summary>The paths of the member's certificates and keys, as configured in the member's etcd settings, such as
+    /// trusted-ca-file.</summary>
     public IReadOnlyList<CertificateFile> CertificateFiles => CertificateFile.OfMember(
         EtcdCommandLine.CertificatesDirectoryOf(Settings["trusted-ca-file"]) ?? EtcdTopology.DefaultCertificatesDirectory, Settings);
 

@@ -8,13 +8,13 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>
-/// The state of a host that an outdated topology lists. By now, the host may run a member of this cluster, a member of another cluster, or
-/// no member.
+/// The state of a host that is inspected to refresh an outdated topology. The host may now run a member of this cluster, a member of
+/// another cluster, or no member.
 /// </summary>
-/// <param name="Via">The member whose address and SSH settings reached the host.</param>
+/// <param name="Via">The topology member whose address and SSH settings were used to connect to the host.</param>
 /// <param name="Files">The host's etcd manifest and settings, which are read even if the member is stopped. The manifest is empty if the
 /// host has none.</param>
-/// <param name="Certificates">The certificates on the host, by kubeadm's base names.</param>
+/// <param name="Certificates">The certificates on the host, keyed by kubeadm's file name without extension.</param>
 internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnlyDictionary<string, string> Certificates)
 {
     /// <summary>The cluster ID in the host's data; null without data.</summary>

@@ -18,9 +18,10 @@ internal static class CaKeyPlacement
     public static bool MayChoose(EtcdTopology topology) => topology is { CaKeyHost: null, ClusterId: null };
 
     /// <summary>
-    /// Returns the topology with the CA key host set if this is a first installation. Otherwise, returns the topology unchanged.
+    /// Chooses the host that gets the CA key when a new cluster is installed, and returns the topology with that host as caKeyHost. For an
+    /// existing cluster, returns the topology unchanged.
     /// </summary>
-    /// <param name="allFacts">The hosts that were inspected.</param>
+    /// <param name="allFacts">The state of each host that was inspected.</param>
     public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> allFacts)
     {
         // The cluster is new if the staging folder has no CA yet. It is also new if all hosts were inspected and none shows signs of an
@@ -94,8 +95,8 @@ internal static class CaKeyPlacement
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
         => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
-    // Checks whether a host shows no sign of an earlier etcd installation. A CA certificate counts as such a sign only on the first
-    // member's host. The other hosts may have received it in advance from Copy-EtcdMemberFiles -Member.
+    // Checks whether a host shows no sign of an earlier etcd installation. On the first member's host, an existing CA certificate is such a
+    // sign. On the other hosts it is not, because Copy-EtcdMemberFiles -Member may have copied it there before the installation.
     private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsEmpty: true, Stopped: null }
         && (facts.Member.Name != facts.Target.Topology.Members[0].Name
             || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);

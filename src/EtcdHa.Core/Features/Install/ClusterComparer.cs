@@ -41,7 +41,7 @@ internal sealed class ClusterComparer(ClusterContext context)
         string? most = digests.Values.Order(StringComparer.Ordinal).GroupBy(d => d).MaxBy(g => g.Count())?.Key;
         (IReadOnlyList<EtcdEndpointHealth> answers, IReadOnlyList<EtcdClusterMember>? list) = await clusterQuery;
 
-        // Ignore the health results of members that Stop-EtcdMember stopped. The comparison of their hosts below already reports them as
+        // Ignore the health results of members that were stopped with Stop-EtcdMember. The loop below already reports these members as
         // stopped.
         string[] stopped = [.. allFacts.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
         EtcdEndpointHealth[] evaluated = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];

@@ -39,7 +39,8 @@ internal sealed class ClusterInstaller
             Command = context.Run.Identity.Command,
         };
 
-        // Take each step's details from the freshly computed plan, but keep the step numbers of the plan that the user confirmed.
+        // The plan was recomputed after the user confirmed it. Use the steps of the recomputed plan, but keep the step numbers that the
+        // user saw.
         _recorder = new(_run, context.Events, context.Clock)
         {
             Steps = [.. approved.Steps.Select(
@@ -192,8 +193,8 @@ internal sealed class ClusterInstaller
         await DataComparison.CheckStartedAsync(_context.Etcd, view, topology.Members, _context.Events.Warning, cancellationToken);
     }
 
-    // Checks the installed files, and waits on the host until an etcd process exists. Health checks that start any earlier cannot succeed,
-    // and they slow down the start of etcd.
+    // Checks the files that were installed on a host, and waits until an etcd process exists there. The wait delays the health checks,
+    // which would fail before etcd runs and would slow down its start.
     private async Task<IReadOnlyList<CheckedFile>> ObserveFinalStateAsync(
         HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
@@ -219,8 +220,8 @@ internal sealed class ClusterInstaller
             _context.Events.Warning(warning);
         }
 
-        // When explaining why a member is unhealthy, ignore crashes from before this installation. Under -WhatIf nothing was restarted, so
-        // a crash of any age counts.
+        // When explaining why a member is unhealthy, ignore etcd crashes from before this installation started. With -WhatIf, consider
+        // older crashes too, because the installation has changed nothing.
         TimeSpan? maxAge = mayChange ? _context.Clock.GetElapsedTime(_observedAt) : null;
         var reasons = new UnhealthyReasons(_context.Hosts);
         return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));

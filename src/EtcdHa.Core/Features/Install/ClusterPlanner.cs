@@ -62,14 +62,14 @@ internal sealed class ClusterPlanner(ClusterContext context)
             EtcdMember member = facts.Member;
             if (view is not null)
             {
-                // The plan changes unhealthy members first, and waits for them to recover. So assume that those members are healthy when
-                // deciding whether a healthy member can be restarted safely.
+                // The plan changes unhealthy members first, and waits for them to recover. When a healthy member's turn comes, those
+                // members will be healthy again. The quorum check for its restart therefore counts them as healthy.
                 ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
 
-            // If the member could not rejoin the cluster as the same member after a restart, report its host as failed. A failed host
-            // prevents the plan from being created.
+            // Report the host as failed if a restart would prevent its member from rejoining the cluster with the same identity. No plan is
+            // created if any host has failed.
             string manifest = EtcdManifest.Write(request.Topology, member);
             if (RestartRule.Refusal(facts.Target.HostName, member, manifest, facts.Etcd, view) is { } refusal)
             {
@@ -93,7 +93,10 @@ internal sealed class ClusterPlanner(ClusterContext context)
         return new PlanningResult(plan is null ? null : plan with { Warnings = warnings }, staged, allFacts);
     }
 
-    /// <summary>Rejects a plan whose workstation steps no longer match the staging folder. Does not connect to any host.</summary>
+    /// <summary>
+    /// Rejects a saved plan if the staging folder has changed so that the plan's steps on the workstation are outdated. Does not connect to
+    /// any host.
+    /// </summary>
     /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>.</exception>
     public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now)
     {
@@ -129,7 +132,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
             IsEtcdRunning = facts.Etcd.Own.Count > 0,
         });
 
-        // Several phases need /etc/kubernetes and the manifest folder. Only the first of these phases creates them.
+        // List each path only once. Several parts of the installation need /etc/kubernetes and the manifest folder, but only the first part
+        // that needs a folder creates it.
         (EtcdPlanPhase, StepChange)[] changes =
         [
             .. InstallProcedure.OnHosts.SelectMany(
@@ -182,8 +186,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
         Before = step.Before is null ? null : new EtcdPlanState { Sha256 = Sha256(step.Before) },
         After = new EtcdPlanState { Sha256 = step.After is null ? null : Sha256(step.After) },
 
-        // Show a diff for every changed file. Of the new files, show only the topology's content, because the other new files are derived
-        // from the topology.
+        // Show a diff for every existing file that changes. For a new file, show the content only if it is the topology file, because all
+        // other new files are generated from the topology.
         Diff = step is { After: { } after } and ({ Before: not null } or { Member: null })
             ? TextDiff.Unified(step.Before ?? "", after)
             : "",

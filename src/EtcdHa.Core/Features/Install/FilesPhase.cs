@@ -29,7 +29,8 @@ internal sealed class FilesPhase : HostPhase
 
     public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
-        // Read the keys only after connecting, so that they are not kept in memory while other hosts are processed.
+        // Read the member's private keys only now, when its host is connected. This keeps the keys out of memory while other hosts are
+        // processed.
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(
             target.StagingPath, target.Member, target.IncludesCaKey(), isPlanned: true);
         return MemberFilesCopier.CopyAsync(
@@ -64,8 +65,8 @@ internal sealed class FilesPhase : HostPhase
             };
         }
 
-        // Returns whether the host still has the private key that matches the staged certificate. If the host has no openssl to read the
-        // key, check instead that the host's certificate equals the staged one.
+        // Checks whether the host still has the private key for a certificate in the staging folder. If the host has no openssl to read the
+        // key, checks only that the key file exists and that the host has the same certificate as the staging folder.
         bool IsKept(string name)
         {
             string certificate = name[..^".key".Length] + ".crt";

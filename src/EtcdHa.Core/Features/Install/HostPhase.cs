@@ -4,16 +4,15 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// One part of the installation on a member's host, such as the kubelet or the manifest. Each phase defines what it inspects, which changes
-/// it plans, how it applies them, and how it detects drift. Planning, installing, comparing and -WhatIf all iterate over a list of phases
-/// without depending on specific ones.
+/// One part (phase) of the installation on a member's host, such as configuring the kubelet or writing the manifest. A subclass defines
+/// what to inspect on the host, which changes to plan, how to apply them, and how to detect drift from the topology.
 /// </summary>
 internal abstract class HostPhase
 {
-    /// <summary>The section of the plan under which this phase's steps are listed.</summary>
+    /// <summary>The section of the plan that lists the steps of this part of the installation.</summary>
     public abstract EtcdPlanPhase PlanPhase { get; }
 
-    /// <summary>The progress text for this phase.</summary>
+    /// <summary>The text that the progress bar shows during this part of the installation.</summary>
     public abstract string ProgressText { get; }
 
     /// <summary>

@@ -49,11 +49,12 @@ internal static class InstallPhase
         => Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}");
 
     /// <summary>
-    /// Returns a phase that runs the Test-EtcdHost checks. The checks write temporary files and listen on etcd's ports. They therefore
-    /// cannot be a precondition of the plan, because preconditions also run under -WhatIf and before the hosts are locked.
+    /// Returns the step of an operation that runs the Test-EtcdHost checks. The checks write temporary files and listen on etcd's ports.
+    /// They must therefore run after the hosts are locked and never under -WhatIf, so they cannot be one of the plan's preconditions.
     /// </summary>
-    /// <param name="anyData">Whether to ignore the owner of the data on the hosts, because all of that data will be replaced.</param>
-    /// <param name="known">The state of the hosts from planning. Pass null if other phases change the hosts before the
+    /// <param name="anyData">Whether to accept etcd data of any member or cluster on the hosts, because the operation replaces that
+    /// data.</param>
+    /// <param name="known">The state of the hosts when the plan was created. Pass null if the operation changes the hosts before the
     /// installation.</param>
     public static Phase Preflight(ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null)
         => new("preflight", $"Run the checks of Test-EtcdHost on {string.Join(", ", request.Members)}")
@@ -130,7 +131,7 @@ internal static class InstallPhase
             cancellationToken);
         rows = [.. rows.Where(r => !anyData || r.Check != EtcdHostCheckKind.DataDirectory)];
 
-        // On hosts without etcd, drop the finding that the kubelet is not running. An interrupted installation may have configured the
+        // Do not report a stopped kubelet on a host where etcd is not installed yet. An interrupted installation may have configured the
         // kubelet without starting it, and this installation will start it.
         string[] unstarted = [.. (known ?? []).Where(facts => facts.Etcd.IsEmpty).Select(facts => facts.Member.Name)];
         rows = [.. rows.Where(

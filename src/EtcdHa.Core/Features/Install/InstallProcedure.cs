@@ -46,6 +46,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     public override object? FinalDetail(EtcdRunOutcome outcome)
         => outcome == EtcdRunOutcome.Refused || Result is not { } run ? null : run with { Outcome = outcome };
 
+    /// <summary>Throws if running the plan would make the cluster lose its quorum, unless the operator allowed that.</summary>
     /// <exception cref="EtcdPlanException"><c>PlanBreaksQuorum</c>.</exception>
     public static Task RequireQuorum(EtcdPlan plan, OperationSettings settings) => plan.KeepsQuorum || settings.MayLoseQuorum
         ? Task.CompletedTask
@@ -87,8 +88,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
             },
             new("verify-cluster", "Verify the members' files, and wait until etcd is healthy")
             {
-                // Skip the preconditions with -WhatIf, so that -WhatIf can show a plan that would lose the quorum. The plan's summary warns
-                // about the quorum loss.
+                // With -WhatIf, skip the quorum check, so that a plan that would lose the quorum is shown instead of refused. The plan's
+                // summary warns about the quorum loss.
                 Preconditions = Options.IsDryRun ? [] : [_ => RequireQuorum(plan, Context.Settings), _ => Options.Check(plan)],
                 Verify = async token => Topology = await install.VerifyAsync(token),
                 IsAlwaysVerified = true,
@@ -134,13 +135,13 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         return ValueTask.CompletedTask;
     }
 
-    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them.
-    // PlanDrift detects a file that changes after the confirmation.
+    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them. The
+    // names are not needed for safety either: PlanDrift separately detects a file that changes after the confirmation.
     private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch
         {
-            EtcdPlanPhase.Workstation => "write the files listed above",
+            EtcdPlanPhase.Workstation => "write the planned files in the staging folder",
             EtcdPlanPhase.Kubelet => step.RestartsUnit is null ? "configure the kubelet" : "restart the kubelet",
             EtcdPlanPhase.Files => "copy files",
             EtcdPlanPhase.BackupTimer => "install the backup timer",

@@ -26,7 +26,8 @@ internal static class MemberCertificatesPhase
         return [.. members.Where((_, i) => needsNew[i])];
     }
 
-    /// <param name="members">The result of <see cref="FindAsync"/>.</param>
+    /// <summary>Returns the part of a plan that reissues the members' certificates in the staging folder.</summary>
+    /// <param name="members">The members that need new certificates, as returned by <see cref="FindAsync"/>.</param>
     public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new("issue-certificates", "Reissue certificates in the staging folder that are invalid or have lost their keys")
         {

@@ -12,7 +12,7 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
     /// <summary>Whether to replace a different CA certificate on a host.</summary>
     public bool ReplacesCa { get; init; }
 
-    protected override string? Disruption => ReplacesCa ? "replace the CA certificate, unless etcd uses it" : null;
+    protected override string? Disruption => ReplacesCa ? "replace the CA certificate, unless the running etcd uses that CA" : null;
 
     protected override IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member) => InstallPhase.FileChanges(Topology, [member]);
 
@@ -33,7 +33,7 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
     [
         new Phase("choose-ca-key-host", "Choose the host that gets the CA's private key")
         {
-            Pending = Change.OnWorkstation($"record caKeyHost: {Topology.Members[0]} in the topology, if the cluster is new"),
+            Pending = Change.OnWorkstation($"if the cluster is new, set caKeyHost to {Topology.Members[0]} in the topology"),
             Apply = async token => Topology =
                 await CaKeyPlacement.ChooseAndRecordAsync(Topology, Context.StagingPath, Context.Hosts, Context.Events.Warning, token),
         }.When(CaKeyPlacement.MayChoose(Topology) && ready.Contains(Topology.Members[0])),
@@ -42,7 +42,8 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
     protected override async Task<object> ApplyAsync(
         HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
-        // Read the keys again here, so that they are not kept in memory while other hosts are processed.
+        // Read the member's private keys from the staging folder again just before copying them. They were not kept after validation, so
+        // that they stay in memory only briefly.
         (IReadOnlyList<StagedFile> pki, string config) =
             StagedMember.Read(target.StagingPath, target.Member, Topology.HoldsCaKey(target.Member));
         return await MemberFilesCopier.CopyAsync(

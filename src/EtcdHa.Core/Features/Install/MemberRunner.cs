@@ -37,7 +37,8 @@ internal sealed class MemberRunner(
         if (RollingMembers.Count == 0 && !plan.Hosts.Any(h => h.IsEtcdRunning) && ready < plan.Quorum && request.Members.Count > 1)
         {
             recorder.Abort(recorder.Open, string.Create(
-                CultureInfo.InvariantCulture, $"not started: {ready} of {all} members are ready, and a new cluster needs {plan.Quorum}"));
+                CultureInfo.InvariantCulture,
+                $"etcd was not started: {ready} of {all} members are ready, and a new cluster needs {plan.Quorum}"));
             throw new HostsFailedException();
         }
 
@@ -68,21 +69,21 @@ internal sealed class MemberRunner(
         {
             try
             {
-                // Reuse the host state from planning, except for the steps that start etcd. Those steps get null, so that they inspect the
-                // host again.
+                // Reuse the host state that was read when the plan was created. Steps that start etcd must inspect the host again, so pass
+                // null for them.
                 MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
                 await PhasesAsync(member, InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd), isAlone: false, known, token);
             }
             catch (DisruptionDeferredException)
             {
                 throw new EtcdClusterException(
-                    EtcdError.PlanChanged, member, "a change that could restart the member's etcd, which has just started");
+                    EtcdError.PlanChanged, member, "etcd has started on the host in the meantime, and a planned step could restart it");
             }
         },
         cancellationToken);
 
-    // Applies the installation phases (such as kubelet, files and static pod) to one host, in order. If the host has no etcd yet, the
-    // phases overlap to save time: a phase starts as soon as the previous phase is only waiting, for example for the kubelet to start.
+    // Runs groups of installation steps (such as kubelet, files and static pod) on one host, in order. If the host has no etcd yet, the
+    // groups overlap to save time: the next group starts while the previous group waits, for example for the kubelet to start.
     private async Task PhasesAsync(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
@@ -111,8 +112,8 @@ internal sealed class MemberRunner(
         await Task.WhenAll(begun);
     }
 
-    // Applies one installation phase to one host. The phase may disrupt a running etcd only if isAlone is true, which means that no other
-    // member is being changed.
+    // Runs one group of installation steps, such as the kubelet steps, on one host. The steps may restart a running etcd only if isAlone is
+    // true, which means that no other member is being changed at the same time.
     private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.PlanPhase)];
@@ -122,8 +123,8 @@ internal sealed class MemberRunner(
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
-        // Mark the remaining steps of this phase as done. A step remains open if the host applied it but the response was lost: the retry
-        // then finds nothing to change, and so does not report the step.
+        // Mark the plan steps that were just applied as done, even if they reported no result. A step reports no result if the host applied
+        // it but the response was lost, because the retry then finds nothing to change.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
         {
             recorder.Done(step, step.After.Sha256);

@@ -19,8 +19,8 @@ internal sealed class PlanBuilder(
                 .Select(c => Step(host, c.Phase, c.Change)).ToArray()),
         ];
 
-        // Hosts whose steps do not disrupt a running member (for example by restarting it) are changed together, because a new cluster
-        // needs a majority to start. The remaining hosts follow one at a time.
+        // First, change in parallel all hosts where no running etcd is restarted or stopped. A new cluster needs this, because a majority
+        // of its members must start together. Then change the remaining hosts one at a time.
         EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Phase)];
         IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];

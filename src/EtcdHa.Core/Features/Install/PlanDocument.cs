@@ -20,7 +20,7 @@ internal static class PlanDocument
 
     public static string Write(EtcdPlan plan) => JsonSerializer.Serialize(plan, WriteOptions).ReplaceLineEndings("\n") + "\n";
 
-    /// <summary>Returns the SHA-256 of the document in lower-case hex. The hash identifies a plan in locks and journals.</summary>
+    /// <summary>Returns the SHA-256 of a plan's JSON text, in lower-case hex. The hash identifies the plan in locks and journals.</summary>
     public static string Sha256(EtcdPlan plan) => Sha256Sum.Of(Write(plan));
 
     /// <exception cref="EtcdPlanException"><c>PlanFileInvalid</c>: the document is not a plan, has a different version, or is
@@ -72,8 +72,8 @@ internal static class PlanDocument
     private static EtcdPlanException Invalid(string fileName, string why, Exception? cause = null)
         => new(cause, EtcdError.PlanFileInvalid, fileName, why);
 
-    // Returns the JSON options for a plan file. The topology resolves member names when a plan is read, and may be null when a plan is
-    // written.
+    // Returns the JSON serializer options for a plan file. Reading a plan needs the topology, to look up members by name. For writing, the
+    // topology may be null.
     private static JsonSerializerOptions Options(EtcdTopology? topology) => new()
     {
         WriteIndented = true,

@@ -41,16 +41,16 @@ internal static class PlanDrift
             EtcdPlanHost shown = plan.Hosts.First(h => h.Member.Name == host.Member.Name);
             if ((shown.HostName, shown.KubeletVersion) != (host.HostName, host.KubeletVersion))
             {
-                yield return $"the plan lists {shown} with kubelet {shown.KubeletVersion}, "
-                    + $"but the host is now {host} with kubelet {host.KubeletVersion}";
+                yield return $"the plan was created for the host {shown} with kubelet version {shown.KubeletVersion}, "
+                    + $"but the host is now {host} with kubelet version {host.KubeletVersion}";
             }
         }
 
-        // A step for a host that the plan does not list would never be displayed or run.
+        // Report any step whose host is missing from the plan's list of hosts, because such a step would never be displayed or run.
         bool HasHost(EtcdPlanStep step) => plan.Hosts.Any(h => (h.Member.Name, h.HostName) == (step.Member?.Name, step.HostName));
         foreach (EtcdPlanStep step in plan.Steps.Where(s => s.HostName is not null && !HasHost(s)))
         {
-            yield return Text(step, "is on a host that the plan does not list");
+            yield return Text(step, "belongs to a step whose host is missing from the plan's list of hosts");
         }
     }
 

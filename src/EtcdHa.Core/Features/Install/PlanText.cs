@@ -60,7 +60,8 @@ internal static class PlanText
             return;
         }
 
-        // Use reflection, so that newly added settings are shown automatically.
+        // Lists the settings that differ from their defaults. Reflection is used, so that a newly added setting appears in the plan
+        // automatically.
         static IEnumerable<string> Changed<T>(string prefix, T settings)
             where T : new() => typeof(T).GetProperties()
             .Select(p => (p.Name, Value: p.GetValue(settings), Default: p.GetValue(new T())))

@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Looks up the files that the staging folder has for a member's host.</summary>
 internal static class StagedHostFiles
 {
-    /// <summary>Returns whether the host gets the CA key.</summary>
+    /// <summary>Returns whether the CA's private key is among the files that are copied to the member's host.</summary>
     public static bool IncludesCaKey(this MemberTarget target)
         => StagedMember.GetsCaKey(target.StagingPath, target.Topology, target.Member);
 

@@ -7,12 +7,13 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// The part of a plan that concerns the staging folder: the files that already exist, and the steps that create the missing files.
-/// Computing it writes nothing. The steps share their code with cmdlets such as New-EtcdCertificateSet.
+/// The part of a plan that concerns the staging folder: the files that already exist, and the steps that create the missing files. Creating
+/// this object writes no files. The steps run the same code as cmdlets such as New-EtcdCertificateSet.
 /// </summary>
 internal sealed record StagedPlan(
     IReadOnlyList<WorkstationStep> Steps, IReadOnlyDictionary<string, StagedMemberPlan> Members, IReadOnlyList<string> Warnings)
 {
+    /// <summary>Inspects the staging folder, and plans the steps that create its missing files.</summary>
     /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or has expired.</exception>
     public static StagedPlan Inspect(
         EtcdTopology topology, IReadOnlyList<EtcdMember> members, string stagingPath, DateTimeOffset now, KeyPool? keys)
@@ -23,8 +24,8 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // Do not rewrite the staging folder's topology if it equals the given topology, except that one of the two has no cluster ID
-            // yet. A new cluster's ID is recorded separately, not by a plan step.
+            // Plan to write topology.yaml to the staging folder only if the file differs from the given topology. A missing cluster ID on
+            // either side does not count as a difference, because the ID of a new cluster is saved outside the plan.
             StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
                 && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
@@ -51,13 +52,13 @@ internal sealed record StagedPlan(
                 .ToDictionary(f => f.RelativePath, f => f.Content);
             if (ca is not null && all.Any(f => f == KubeadmCertificates.CaCertificateFile && IsMissing(f)))
             {
-                // The member's folder has no copy of the CA certificate yet. Plan with the content of the staging folder's CA certificate,
-                // because the copy will be identical.
+                // The CA certificate has not been copied into the member's subfolder of the staging folder yet. Use the content of the
+                // original CA certificate for the plan, because the copy will be identical.
                 staged[KubeadmCertificates.CaCertificateFile] = folder.Files.Read(folder.CaCertificatePath);
             }
 
-            // The cast below keeps null for a file whose content is not known yet. Without the cast, null would convert to an empty
-            // ReadOnlyMemory, and the plan would show an empty file.
+            // A file whose content is not known yet must have null as its content. The cast to a nullable type ensures this. Without the
+            // cast, C# would convert null to an empty ReadOnlyMemory, and the plan would show an empty file.
             return
             [
                 .. all.Select(f => new PlannedFile(
@@ -126,8 +127,8 @@ internal sealed record WorkstationStep(string Action, EtcdMember? Member, string
     public string? After { get; init; }
 
     /// <summary>
-    /// Runs the step. The first argument is the current time. The step checks the staging folder again and creates only the files that are
-    /// still missing.
+    /// The function that runs this plan step, given the current time. The function checks the staging folder again and creates only the
+    /// files that are still missing.
     /// </summary>
     public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 

@@ -6,31 +6,33 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Runs one step of the kubeadm HA etcd guide on the hosts of selected members. The hosts are not inspected in advance, so the plan lists
-/// every change that the step might make. A host is locked just before it is first changed. Each host's result is added to the operation's
-/// Details.
+/// The base class of operations that run one installation step, such as configuring the kubelet, on the hosts of selected members. The
+/// hosts are not inspected in advance, so the plan lists every change that the step might make. Each host is locked just before its first
+/// change. Each host's result is added to <see cref="EtcdOperation.Details"/>.
 /// </summary>
-/// <param name="id">The id of the step's phase.</param>
-/// <param name="description">What the step does, as one instruction without a period.</param>
+/// <param name="id">The ID under which the step appears in the plan.</param>
+/// <param name="description">What the step does, as one imperative sentence without a period.</param>
 internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, string id, string description)
     : Procedure(context)
 {
     private readonly ConcurrentBag<EtcdMember> _disruptive = [];
     private readonly ConcurrentBag<EtcdMember> _startedOnData = [];
 
-    /// <summary>A description of how the step may disrupt a running etcd; null if the step never disrupts etcd.</summary>
+    /// <summary>
+    /// The text that tells the user how this installation step may restart or stop a running etcd; null if the step never does.
+    /// </summary>
     protected abstract string? Disruption { get; }
 
     private QuorumGuard Guard => field ??= Context.With(Topology).NewQuorumGuard();
 
     public sealed override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
     {
-        // This method is called twice, and the safety checks run between the calls. Use the topology from the safety checks if there is
-        // one, because they may have added the cluster ID to it.
+        // Prefer the topology that the safety checks returned, because they may have added the cluster ID. That topology is not available
+        // in the first call of this method, which precedes the safety checks.
         Topology = Context.Guard?.Topology ?? Topology;
         Failure[] leftOut = [.. members.Select(TryCheck).OfType<Failure>()];
         EtcdMember[] ready = [.. members.Except(leftOut.Select(failure => failure.Member!))];
-        return Task.FromResult(new ProcedurePlan($"{description}. Hosts that already match are not changed",
+        return Task.FromResult(new ProcedurePlan($"{description}. Hosts that are already up to date are not changed",
         [
             .. PhasesBefore(ready),
             new(id, description)
@@ -54,12 +56,12 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
 
     protected abstract IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member);
 
-    /// <summary>Runs the step on one host.</summary>
-    /// <returns>The host's result.</returns>
+    /// <summary>Runs this installation step on one member's host.</summary>
+    /// <returns>The result object for that host.</returns>
     protected abstract Task<object> ApplyAsync(
         HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
-    /// <summary>Throws if the step cannot run for a member. Does not contact any host.</summary>
+    /// <summary>Throws if this installation step cannot run for a member. Does not contact any host.</summary>
     protected virtual void Check(EtcdMember member)
     {
     }

@@ -28,8 +28,8 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
                 IsPointOfNoReturn = true,
             }.When(freesSpace),
 
-            // While the CORRUPT alarm is raised, drop the preconditions of the defragmentation. They are checked before the alarm is
-            // cleared, so the quorum guard would refuse the whole command because of that alarm.
+            // If the CORRUPT alarm is active, skip the defragmentation's up-front safety checks. Those checks would run before this command
+            // clears the alarm, so the quorum guard would see the alarm and refuse the whole command.
             state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
             Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
         ]);

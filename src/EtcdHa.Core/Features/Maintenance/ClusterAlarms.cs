@@ -10,7 +10,9 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     // Clear NOSPACE only if every database is below this share of its quota. Otherwise, the next writes would raise the alarm again.
     private const double MostOfQuota = 0.9;
 
-    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: no member is healthy. <c>AlarmListFailed</c>.</exception>
+    /// <summary>Returns the cluster's active alarms.</summary>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: no member is healthy. <c>AlarmListFailed</c>: the request for
+    /// the alarms failed.</exception>
     public static async Task<IReadOnlyList<EtcdAlarm>> ListAsync(
         IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
@@ -45,6 +47,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         await RequireNotRaisedAgainAsync(alarms[0].Alarm, view, cancellationToken);
     }
 
+    /// <summary>Compacts etcd's key history.</summary>
     /// <param name="keep">The number of recent revisions to keep, for clients that still read or watch from them.</param>
     public async Task CompactAsync(long keep, CancellationToken cancellationToken)
     {
@@ -128,7 +131,7 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>.</exception>
+    // Returns a healthy member to send requests to. Throws MemberListUnavailable if no member is healthy.
     private static EtcdMember EndpointOf(ClusterView view) => view.Endpoint
         ?? throw new EtcdClusterException(EtcdError.MemberListUnavailable, view.Quorum.Topology, string.Join("; ", view.Quorum.Problems))
         {

@@ -6,7 +6,8 @@ namespace EtcdHa.Core.Features.Maintenance;
 internal sealed record DefragmentationPolicy
 {
     /// <summary>
-    /// The minimum free share of the database file, in percent. The minimum in bytes, <see cref="Free"/>, must also be reached.
+    /// The percentage of the etcd database file that must be unused before the database is defragmented. The unused space must also be at
+    /// least <see cref="Free"/> bytes.
     /// </summary>
     public int FreePercent { get; init; } = 45;
 

@@ -48,7 +48,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             await MemberStop.WaitUntilHealthyAsync(
                 QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
 
-        // Compare the data of the started members only if the cluster had no quorum. With a quorum, the quorum guard has already done so.
+        // If the cluster had no quorum, compare the started members' data with the other members' data now. If it had a quorum, the quorum
+        // guard has already made this comparison.
         if (!hadQuorum)
         {
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);

@@ -54,7 +54,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
         EtcdMember added = TopologyRules.ValidateMember(newMember);
         MemberList list = await MemberList.ReadAsync(Context, added, added, cancellationToken);
 
-        // An interrupted run may already have added the member to the topology.
+        // The member may already be in the topology if an earlier Add-EtcdMember was interrupted.
         EtcdTopology current = list.Current;
         bool isInTopology = current.Members.Any(m => m.Name == added.Name);
         if (isInTopology && list.Find(added) is { IsLearner: false } found)

@@ -101,7 +101,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     }
 
     /// <summary>
-    /// Checks whether the member's host records an unfinished membership change that the given command line would finish.
+    /// Checks whether the member's host has a record of an unfinished membership change, and whether that record names the given command as
+    /// the way to finish the change.
     /// </summary>
     public async Task<bool> IsRecordedAsync(string finishCommand, CancellationToken cancellationToken)
         => (await OperationRecord.FindAsync(context.Hosts, [Member], OperationKind.MemberChange, cancellationToken))
@@ -112,6 +113,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => (await _quorumGuard.ObserveHostAsync(Member, cancellationToken)).Data.Owner
             is EtcdDataOwner.ThisMember or EtcdDataOwner.ThisCluster;
 
+    /// <summary>Adds the member to etcd's member list as a learner.</summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
     public Task AddLearnerAsync(CancellationToken cancellationToken)
         => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumStep.Add, []), cancellationToken);
@@ -167,8 +169,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => _quorumGuard.RemoveAsync(Member, RemovedId = id, cancellationToken);
 
     /// <summary>
-    /// Returns the phase that stops etcd on a former member's host and moves its files aside (<see cref="ClearHostAsync"/>). If the host
-    /// leaves the cluster permanently, the phase tolerates that the host is unreachable.
+    /// Returns the part of the plan that stops etcd on a former member's host and renames its files (<see cref="ClearHostAsync"/>). If the
+    /// host is leaving the cluster permanently, an unreachable host is not an error.
     /// </summary>
     public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
     {
@@ -305,7 +307,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         string found = seen.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : "none";
         if (found != id)
         {
-            string change = $"{Topology.DataDirectory} should hold the data of member {id} (found: {found})";
+            string change = $"{Topology.DataDirectory} should hold the data of member {id} (member ID found: {found})";
             throw new EtcdHostException(EtcdError.MemberIdentityConflict, session.HostName, Member.Name, change) { Subject = Member };
         }
 

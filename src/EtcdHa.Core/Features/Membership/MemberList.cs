@@ -3,7 +3,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <summary>etcd's member list before a change, compared with the topology.</summary>
+/// <summary>Holds etcd's member list as it was before a membership change, and compares that list with the topology.</summary>
 internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
 {
     public EtcdQuorum Cluster => cluster;
@@ -16,7 +16,8 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     public static EtcdMember OneOf(ClusterContext context, IReadOnlyList<EtcdMember> members) => members is [{ } one] ? one
         : throw new EtcdTopologyException(EtcdError.SingleMemberRequired, string.Join(", ", members)) { Subject = context.Topology };
 
-    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>.</exception>
+    /// <summary>Reads the member list from the running cluster.</summary>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: no member returned the list.</exception>
     public static async Task<MemberList> ReadAsync(ClusterContext context, CancellationToken cancellationToken)
     {
         EtcdQuorum found = (await context.ObserveAsync([], cancellationToken)).Quorum;
@@ -39,7 +40,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     {
         MemberList list = await ReadAsync(context, cancellationToken);
 
-        // Require the existing CA. Without it, the installation would create a new CA that no member trusts.
+        // Throw if the staging folder has no CA. Otherwise, installing the member would create a new CA that no other member trusts.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
         EtcdMember[] expected = [.. context.Topology.Members.Where(m => m.Name != before.Name)];
         string[] differences =
@@ -52,7 +53,9 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
         return differences.Length == 0 ? list : throw list.Differs(string.Join("; ", differences));
     }
 
-    /// <summary>Finds a member's entry by its peer URL, because its name may now belong to another member.</summary>
+    /// <summary>
+    /// Finds a member in etcd's member list by peer URL. The name is not used, because another member may have that name now.
+    /// </summary>
     public EtcdQuorumMember? Find(EtcdMember member)
         => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
 
@@ -68,7 +71,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
         Members = [.. Current.Members.Select(m => m == before ? after : m)],
     });
 
-    /// <summary>Validates a topology, and reports its warnings.</summary>
+    /// <summary>Validates a topology, reports any validation warnings to the user, and returns the validated topology.</summary>
     public EtcdTopology Validated(EtcdTopology desired)
     {
         ValidatedTopology validated = TopologyRules.Validate(desired);

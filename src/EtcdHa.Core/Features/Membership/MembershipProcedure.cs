@@ -13,7 +13,9 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
 {
     private readonly long _start = context.Clock.GetTimestamp();
 
-    /// <summary>The settings for installing the member, which decide what happens to existing etcd data on its host.</summary>
+    /// <summary>
+    /// The settings for installing the member on its host. They determine what happens to any etcd data that is already on the host.
+    /// </summary>
     public EtcdPlanSettings Install { get; init; } = new();
 
     /// <summary>How long to wait for a joining member to catch up with the cluster.</summary>
@@ -21,7 +23,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
 
     protected static string SizeOf(EtcdTopology topology) => $"{topology.Members.Count} members, quorum {(topology.Members.Count / 2) + 1}";
 
-    /// <summary>Returns the checks and actions for one member of a topology.</summary>
+    /// <summary>Returns the helper object that checks and changes the cluster membership of one member.</summary>
     protected ClusterMembership For(EtcdTopology topology, EtcdMember member)
         => new(Context.With(topology), topology.Members.First(m => m.Name == member.Name), Install);
 
@@ -69,7 +71,10 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         Apply = token => changed.InstallAsync(catchUp: null, token),
     };
 
-    /// <summary>Returns the last two phases of a membership change: record the new list of members, and verify the cluster.</summary>
+    /// <summary>
+    /// Returns the two final parts of the plan for a membership change. The first records the new list of members, and the second verifies
+    /// the cluster.
+    /// </summary>
     /// <param name="desired">The topology after the change.</param>
     /// <param name="warnings">Warnings about follow-up steps for the operator.</param>
     protected Phase[] Finish(ClusterMembership changed, EtcdTopology desired, EtcdMembershipStatus status, params string?[] warnings) =>

@@ -7,7 +7,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="Before">The topology with the member at its old address, and with the new address among its SANs.</param>
+/// <summary>The observed state of a member that is being moved to a new IP address.</summary>
+/// <param name="Before">The topology in which the member still has its old address, but already lists the new address as a certificate
+/// SAN.</param>
 /// <param name="IsAnnounced">Whether an interrupted earlier attempt has already changed the member's peer URL.</param>
 internal sealed record MoveMemberState(ClusterMembership Moved, string Id, EtcdTopology Before, bool IsAnnounced);
 

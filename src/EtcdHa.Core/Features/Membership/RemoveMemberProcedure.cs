@@ -3,7 +3,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="Id">The member's ID, or null if an interrupted earlier attempt has already removed it from etcd's member list.</param>
+/// <summary>The observed state of a member that is being removed from the cluster.</summary>
+/// <param name="Id">The member's ID, or null if an interrupted earlier attempt has already removed the member from etcd's member
+/// list.</param>
 internal sealed record RemoveMemberState(ClusterMembership Leaving, string? Id, EtcdTopology Desired);
 
 /// <summary>Removes a member from a running cluster and from its host, where the kubelet would otherwise restart it forever.</summary>
@@ -21,7 +23,7 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
         return new(
             $"Remove {member} from {Context.Topology} permanently: {SizeOf(state.Desired)}; API servers must "
             + $"no longer list {member.ClientUrl(Context.Topology)} in --etcd-servers"
-                + (HasCaKey ? "; no member has the CA key afterwards" : ""),
+                + (HasCaKey ? "; after the removal, no member's host has the CA's private key" : ""),
         [
             RecordChange($"Remove-EtcdMember -Member {member}") with { Preconditions = [leaving.RequireSafeRemovalAsync] },
             new Phase("remove-member", "Hand over the leadership, stop the member if the quorum allows it, and remove it from the cluster")

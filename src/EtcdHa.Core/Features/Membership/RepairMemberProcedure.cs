@@ -6,7 +6,8 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="Leaving">The current member.</param>
+/// <summary>The observed state of a member that is to be repaired by removing it from the cluster and adding it again.</summary>
+/// <param name="Leaving">The member as it is before the repair.</param>
 /// <param name="Joining">The replacement member, which may be on another host.</param>
 /// <param name="Listed">The member's entry in etcd's member list, or null if it has none.</param>
 internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembership Joining, EtcdQuorumMember? Listed)
@@ -37,7 +38,10 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
     /// <summary>The address of a replacement host, or null to keep the current host.</summary>
     public string? Address { get; init; }
 
-    /// <summary>The SSH target of the host. Null keeps the member's SSH settings, with the new address if one is given.</summary>
+    /// <summary>
+    /// The SSH target of the replacement member's host. If null, the member's current SSH settings are used, with <see cref="Address"/> as
+    /// the host if that is set.
+    /// </summary>
     public EtcdSshTarget? SshTarget { get; init; }
 
     public bool SkipSnapshot { get; init; }
@@ -59,7 +63,7 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             leaving.ClearHost("clear-old-host", isForGood: true).When(state.ChangesHost),
             MemberCertificatesPhase.For(Context.With(joining.Topology), state.WithoutCertificates),
             joining.ClearHost("clear-host", isForGood: false),
-            new("clear-corrupt-alarm", "Verify that the other members have the same data, if the CORRUPT alarm is raised")
+            new("clear-corrupt-alarm", "If etcd has a CORRUPT alarm, verify that the remaining members have identical data")
             {
                 Pending = Change.OnCluster("disarm the CORRUPT alarm, if it is raised"),
                 Apply = joining.ClearCorruptAsync,
@@ -137,13 +141,14 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         EtcdMember repaired = state.Joining.Member;
         string where = state.ChangesHost ? $" at {repaired.Address} ({Context.Hosts.NameOf(repaired)})" : "";
         string why = state.IsStarted ? "resumed"
-            : state.Listed is null ? "it is not a member of the cluster"
-            : state.HasDivergedData ? "its data differs from the other members'"
+            : state.Listed is null ? "the member is missing from etcd's member list"
+            : state.HasDivergedData ? "the member's data differs from the data of the other members"
             : state.Listed.Reason;
         return $"Replace {member} ({why}): remove it from the cluster and add it again{where}. Its data directory is renamed, not deleted";
     }
 
-    // Returns the replacement member. With a new address, the SSH target changes too, because the old target leads to the old host.
+    // Returns the member that replaces the repaired one. If the replacement has a new IP address, its SSH target is changed to that
+    // address, so that SSH does not connect to the old host.
     private EtcdMember Repaired()
     {
         string address = Address is null ? member.Address : TopologyRules.ValidateMember(member with { Address = Address }).Address;

@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>The result of a check, without the host and member that it applies to.</summary>
+/// <summary>The result of one preflight check. It does not record which host or member was checked.</summary>
 internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Severity, string Finding, string Remedy = "")
 {
-    /// <summary>The checked item, such as a path or port, if the check has several.</summary>
+    /// <summary>The item that was checked, such as a path or a port. It is set only if the preflight check covers several items.</summary>
     public string Target { get; init; } = "";
 
     public object? Value { get; init; }

@@ -29,7 +29,7 @@ internal static class ClockCheck
         TimeSpan certain = skew.Duration() - sample.Uncertainty;
         string finding = hosts == 1
             ? "not compared, because only one host was inspected"
-            : $"{DescribeSkew(skew)} the median of {hosts} hosts, accurate to {Seconds(sample.Uncertainty)}";
+            : $"the clock is {DescribeSkew(skew)} the median of {hosts} hosts, accurate to {Seconds(sample.Uncertainty)}";
         const string Remedy = "Synchronize all hosts with chrony or systemd-timesyncd: "
             + "run timedatectl set-ntp true, then check with timedatectl.";
         yield return certain > ErrorThreshold ? Error(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew }
@@ -39,7 +39,7 @@ internal static class ClockCheck
         {
             yield return Warn(
                 EtcdHostCheckKind.Clock,
-                $"{DescribeSkew(sample.Offset)} the workstation's clock, which sets the validity period of new certificates",
+                $"the clock is {DescribeSkew(sample.Offset)} the workstation's clock, which sets the start time of new certificates",
                 "Correct the clock that is wrong. A host rejects a certificate whose start time is ahead of its own clock.") with
             { Target = "workstation", Value = sample.Offset };
         }

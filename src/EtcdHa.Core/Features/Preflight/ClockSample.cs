@@ -7,11 +7,16 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <param name="Uncertainty">The maximum error of the offset: half of the network round-trip time.</param>
 internal sealed record ClockSample(TimeSpan Offset, TimeSpan Uncertainty)
 {
-    /// <summary>Returns a script that prints the host's time. It runs at the start and at the end of the query.</summary>
+    /// <summary>
+    /// Returns a script that prints the host's current time. To measure the clock offset, the script runs twice: before and after the other
+    /// scripts in the same SSH round trip.
+    /// </summary>
     public static string Script(string when) => $"printf 'clock|%s\\n' \"$(date +%s.%N)\" # {when}";
 
-    /// <param name="times">The times that the host printed, such as <c>1764150000.123456789</c>. BusyBox prints no fraction.</param>
-    /// <returns>The sample; null if the host reported no time.</returns>
+    /// <summary>Computes the offset of a host's clock from the times that the host printed during one SSH round trip.</summary>
+    /// <param name="times">The Unix times that the host printed, such as <c>1764150000.123456789</c>. BusyBox prints only whole
+    /// seconds.</param>
+    /// <returns>The clock offset and its uncertainty; null if the host reported no time.</returns>
     public static ClockSample? Of(DateTimeOffset sent, DateTimeOffset answered, IReadOnlyList<string> times)
     {
         if (times.Count == 0 || Read(times[0]) is not { } first || Read(times[^1]) is not { } last)

@@ -37,7 +37,7 @@ internal sealed class DataDirectoryCheck : IHostCheck
 
         string text = evaluation.Text;
         string move = isBuilt
-            ? "Pass the staging folder that this host's cluster was built with (-StagingPath). "
+            ? "Use -StagingPath to specify the staging folder of the cluster that is installed on this host. "
                 + "If you no longer need that cluster, run Uninstall-EtcdMember to uninstall the member and move its data aside."
             : "If the data is important, first find out which cluster it belongs to. "
                 + "Otherwise, move the directory aside with Install-EtcdCluster -StaleData MoveAside. Do not start etcd on this data.";
@@ -54,7 +54,7 @@ internal sealed class DataDirectoryCheck : IHostCheck
                 "Run Test-EtcdClusterHealth -Wait to see whether etcd starts. If it does not, check the etcd container's log."),
             EtcdDataOwner.ThisMember => Warn(Kind, text + ". The host has no manifest, and etcd would reuse this data", move),
             EtcdDataOwner.ThisCluster => Warn(
-                Kind, text, "This is expected for a member that was added or moved after the cluster was bootstrapped. " + move),
+                Kind, text, "An unexpected member ID is normal for a member that was added or moved after the bootstrap. " + move),
             _ => Error(Kind, text, move),
         };
     }

@@ -5,9 +5,10 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Measures the write latency of the data directory's disk: the 99th percentile of up to 100 writes of 2300 bytes with fdatasync. The sizes
-/// come from the fio test in the etcd documentation, which says "the 99th percentile of fdatasync durations should be less than 10ms". The
-/// result is an error only if one write in ten takes longer than a heartbeat, because a single slow write may be an outlier.
+/// Measures the write latency of the data directory's disk: the 99th percentile of up to 100 writes of 2300 bytes with fdatasync. The write
+/// size comes from the fio test in the etcd documentation, which says "the 99th percentile of fdatasync durations should be less than
+/// 10ms". A single slow write may be an outlier. The check therefore reports an error only if one write in ten takes longer than etcd's
+/// heartbeat interval of 100 ms.
 /// </summary>
 internal static class DiskLatencyCheck
 {

@@ -50,7 +50,10 @@ internal sealed class DiskSpaceCheck : IHostCheck
             + (inodes is null ? " free" : FormattableString.Invariant($" and {inodes} inodes free"));
         string freeSpaceRemedy = $"Free up space on the file system of {path}";
         CheckResult result = free + held < needed || inodes < InodeErrorThreshold
-            ? Error(Kind, $"{finding}; at least {Size(needed)} and {InodeErrorThreshold} inodes are required", $"{freeSpaceRemedy}.")
+            ? Error(
+                Kind,
+                $"{finding}; at least {Size(needed)} of free space and {InodeErrorThreshold} inodes are required",
+                $"{freeSpaceRemedy}.")
             : inodes < InodeWarningThreshold
                 ? Warn(Kind, $"{finding}: low on inodes", $"Remove files from the file system of {path}, or re-create it with more inodes.")
             : free + held >= recommended ? Pass(Kind, finding)

@@ -106,7 +106,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
             }
             catch (OperationCanceledException)
             {
-                // Give up on stopping the temporary listener. It exits by itself after its timeout.
+                // Stop waiting for the host to end the temporary process that listens on etcd's ports. That process exits by itself after a
+                // timeout.
             }
         }
     }

@@ -6,10 +6,11 @@ namespace EtcdHa.Core.Features.Preflight;
 internal interface IHostCheck
 {
     /// <summary>
-    /// Returns the query for this check. If a command in its script fails, that command's lines are missing from the output.
+    /// Returns the script that collects the facts for this preflight check on a host. A failing command does not abort the script: the
+    /// output only lacks that command's lines.
     /// </summary>
     HostQuery Query(PreflightSubject subject);
 
-    /// <summary>Evaluates the host's output. Performs no I/O.</summary>
+    /// <summary>Turns the host's response to <see cref="Query"/> into preflight check results. Performs no I/O.</summary>
     IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer);
 }

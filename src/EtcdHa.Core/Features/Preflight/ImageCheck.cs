@@ -47,7 +47,8 @@ internal static class ImageCheck
     }
 
     /// <summary>
-    /// Evaluates the sandbox image. Returns no result if the image name is unknown or the host has no usable container tool.
+    /// Returns the preflight result for the pod sandbox (pause) image on a host. Returns no result if the image name is unknown, or if the
+    /// host has no tool that can list images.
     /// </summary>
     public static IEnumerable<CheckResult> EvaluateSandbox(PreflightSubject subject, HostAnswer inspection, RemoteAnswer answer)
         => ToolOf(subject, inspection) is { Tool: { } tool, Runtime: { } runtime } && SandboxImage(subject, runtime) is { } image
@@ -104,7 +105,10 @@ internal static class ImageCheck
             : (registry[..colon].Trim('[', ']'), registry[(colon + 1)..]);
     }
 
-    /// <summary>Changes a result to a warning if the host's image digest differs from the digest on most hosts.</summary>
+    /// <summary>
+    /// Compares the etcd image digests of all hosts. If a host's digest differs from the most common digest, changes that host's check
+    /// result to a warning.
+    /// </summary>
     public static IReadOnlyList<CheckResult?> WarnOnDigestMismatch(IReadOnlyList<CheckResult?> results)
     {
         string? common = results.Select(r => r?.Value as string).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
@@ -113,7 +117,8 @@ internal static class ImageCheck
             {
                 Severity = EtcdCheckSeverity.Warning,
                 Finding = $"{r.Finding}, but the image digest is {id} on this host and {common} on other hosts",
-                Remedy = "Remove the image on this host and run Install-EtcdImage. The tag was overwritten, or the registries differ.",
+                Remedy = "Remove the image on this host and run Install-EtcdImage. Digests differ if the image tag was overwritten in "
+                    + "the registry, or if the hosts use different registries.",
             }
             : r)];
     }

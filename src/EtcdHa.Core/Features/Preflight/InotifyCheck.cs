@@ -41,7 +41,8 @@ internal sealed class InotifyCheck : IHostCheck
         bool isRunning = answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
         yield return !isRunning && instances < used + KubeletInstances ? Warn(
                 Kind,
-                $"fs.inotify.max_user_instances is {instances}, root already uses {used}, and the kubelet needs {KubeletInstances} more",
+                $"fs.inotify.max_user_instances is {instances}, root already uses {used} inotify instances, "
+                + $"and the kubelet needs {KubeletInstances} more",
                 Remedy)
             : !isRunning && watches < 2 * cgroups ? Warn(
                 Kind,

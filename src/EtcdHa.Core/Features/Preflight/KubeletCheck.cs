@@ -40,7 +40,7 @@ internal sealed class KubeletCheck : IHostCheck
                 with
             { IsFixedByInstall = true }
             : Inform(
-                EtcdHostCheckKind.Kubelet, $"not running ({state}), because it is not configured yet",
+                EtcdHostCheckKind.Kubelet, $"not running ({state}), because the kubelet is not configured yet",
                 "Run Install-EtcdKubeletService to configure and start the kubelet.");
     }
 

@@ -54,7 +54,8 @@ internal sealed partial record ListeningSocket(IPAddress? Address, int Port, int
         return address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
     }
 
-    // Examples of the input: "*", "0.0.0.0", "[::]", "127.0.0.53%lo", "[fe80::1]%eth0".
+    // Parses a local address from the output of ss, such as "127.0.0.53%lo" or "[fe80::1]%eth0". Returns null for a wildcard address: "*",
+    // "0.0.0.0" or "[::]".
     private static IPAddress? AddressOf(string text)
         => IPAddress.TryParse(text.Split('%')[0].Trim('[', ']'), out IPAddress? address) ? Specific(address) : null;
 

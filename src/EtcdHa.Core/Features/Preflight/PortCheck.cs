@@ -101,11 +101,11 @@ internal sealed class PortCheck : IHostCheck
         CheckResult result = socket is null ? Pass(Kind, $"{port} is free")
             : holder is null ? Error(
                 Kind, $"{port} is in use by an unknown process",
-                $"Find the process with ss -ltnp (package iproute2) and stop it, or {another}")
+                $"Find the process that uses the port with ss -ltnp (package iproute2) and stop it, or {another}")
             : holder.IsMember ? Pass(Kind, $"{port} is in use by {subject.Member.Name}'s own etcd, process {holder.Id}")
             : Error(
                 Kind, $"{port} is in use by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
-                $"Stop that process and the service that starts it, or {another}");
+                $"Stop the process that uses the port and the service that starts it, or {another}");
         return result with { Target = target, Value = holder?.Id };
     }
 

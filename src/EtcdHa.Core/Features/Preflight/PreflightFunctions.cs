@@ -3,7 +3,7 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>Shell functions that several checks share. Each script includes the functions that it uses.</summary>
 internal static class PreflightFunctions
 {
-    /// <summary>The connection timeout in seconds.</summary>
+    /// <summary>The timeout, in seconds, of a preflight check's TCP connection test.</summary>
     public const string ConnectSeconds = "3";
 
     /// <summary>

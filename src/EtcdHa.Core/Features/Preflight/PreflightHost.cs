@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Features.Preflight;
 internal sealed record PreflightHost(
     EtcdMember Member, string HostName, ExpectedFiles Expected, HostSession? Session, EtcdHaException? Failure)
 {
-    /// <summary>The query results that planning has already collected from the host; null if there are none.</summary>
+    /// <summary>The facts that were already read from the host while the plan was created; null if there are none.</summary>
     public HostAnswer? Known { get; init; }
 
     /// <summary>Connects to a member's host. A connection error is returned in the result instead of being thrown.</summary>

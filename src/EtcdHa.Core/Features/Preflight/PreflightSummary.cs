@@ -7,7 +7,7 @@ internal static class PreflightSummary
     public static IReadOnlyList<EtcdHostCheck> Detailed(IEnumerable<EtcdHostCheck> checks)
         => [.. checks.OrderByDescending(check => check.Severity)];
 
-    /// <summary>Like <see cref="Detailed"/>, but replaces the passed checks of each host with one row.</summary>
+    /// <summary>Sorts preflight results by severity, and replaces all passed checks of a host with one summary row.</summary>
     public static IReadOnlyList<EtcdHostCheck> Of(IReadOnlyList<EtcdHostCheck> checks) =>
     [
         .. Detailed(checks.Where(check => check.Severity != EtcdCheckSeverity.Passed)),

@@ -4,7 +4,7 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>A member's port that connections are tested to.</summary>
+/// <summary>A member's client port or peer port, as the target of a connection test.</summary>
 /// <param name="IsListening">Whether etcd or a temporary listener listens on the port; null if the host could not be inspected.</param>
 internal sealed record ReachableEndpoint(EtcdMember Member, int Port, bool? IsListening)
 {

@@ -73,9 +73,9 @@ internal sealed class RuntimeCheck : IHostCheck
                 : configured is null || isReported
                     ? Pass(Driver, $"the container runtime uses the {driver} cgroup driver, and the kubelet will use the same", driver)
                 : Error(
-                    Driver, $"the kubelet is configured for {configured}, but {runtime.Runtime} uses {driver}",
-                    $"Run Install-EtcdKubeletService to switch the kubelet to {driver}, "
-                        + $"or set {configured} in {runtime.DriverSetting} and restart the runtime.")
+                    Driver, $"the kubelet is configured for the {configured} cgroup driver, but {runtime.Runtime} uses {driver}",
+                    $"Run Install-EtcdKubeletService to switch the kubelet to the {driver} cgroup driver. "
+                        + $"Or select the {configured} driver in {runtime.DriverSetting} and restart the container runtime.")
                     with
                 { Value = driver, ErrorId = nameof(EtcdError.CgroupDriverMismatch) };
         }

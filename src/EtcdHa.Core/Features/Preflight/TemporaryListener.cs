@@ -13,7 +13,10 @@ namespace EtcdHa.Core.Features.Preflight;
 /// </summary>
 internal static class TemporaryListener
 {
-    /// <summary>The time after which the listener exits by itself, in case the workstation or the connection is lost.</summary>
+    /// <summary>
+    /// The time after which the temporary TCP listener of the port check exits by itself. This frees the ports even if the workstation or
+    /// the SSH connection is lost.
+    /// </summary>
     public static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(45);
 
     /// <summary>
@@ -70,7 +73,7 @@ internal static class TemporaryListener
     public static int[] Ports(PreflightSubject subject)
         => [subject.Member.EffectiveClientPort(subject.Topology), subject.Member.EffectivePeerPort(subject.Topology)];
 
-    // Formats the address as /proc/net/tcp does: four-byte words in host byte order.
+    // Formats the member's IP address as /proc/net/tcp does: in hex, as four-byte words in host byte order.
     private static string Address(EtcdMember member)
         => Convert.ToHexString([.. IPAddress.Parse(member.Address).GetAddressBytes().Chunk(4).SelectMany(Enumerable.Reverse)]);
 

@@ -66,7 +66,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.ClusterHasQuorum, context.Topology) { Subject = now };
         }
 
-        // Refuse the restore if enough stopped members still have their data. Starting those members would bring the quorum back.
+        // Refuse the restore if a majority of the members still have their data. Starting those members would bring the quorum back without
+        // a restore.
         EtcdMember[] able = DataGroup.Largest(state.Pending.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Data);
         if (able.Length > context.Topology.Members.Count / 2)
         {
@@ -198,15 +199,16 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     /// <summary>Deletes the restore's working files, takes the first scheduled backup, and reports the restored cluster.</summary>
     /// <remarks>
-    /// If the restore was resumed and clients have written to the cluster in the meantime, the cluster holds more than the restored data.
-    /// The method then reports <c>RestoreAlreadyFinished</c> instead.
+    /// Reports the error <c>RestoreAlreadyFinished</c> if this command resumed an interrupted restore and clients have already written to
+    /// the restored cluster. The cluster's data then no longer equals the snapshot.
     /// </remarks>
     public async Task CleanUpAsync(RestoreState state, EtcdTopology restored, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
 
-        // If the workstation has no copy of the restored snapshot, read it on a host that still has the restore's working files. An
-        // interrupted attempt may already have deleted these files on the other hosts.
+        // Get the revision of the snapshot that was restored. If the workstation has no copy of the snapshot, read the copy in the
+        // restore's working folder on a host. Choose a host that still has that folder, because an interrupted cleanup may have deleted it
+        // on some hosts.
         DataPosition? position = state.Source.Content is { } content
             ? DataPosition.Of(content)
             : await HostDatabase.PositionAsync(
@@ -215,8 +217,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
         long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).LatestRevision;
 
-        // Take the first scheduled backup only after reading the cluster's revision. A backup writes a key to etcd, which raises the
-        // revision.
+        // Take the first scheduled backup only after the restored cluster's revision has been read. A backup writes a key to etcd, and that
+        // write would be mistaken for a write by a client.
         if (restored.BackupSchedule is not null)
         {
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
@@ -281,7 +283,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         return restored with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(restored)) };
     }
 
-    // Returns null if there is no interrupted restore of the same source that can be resumed.
+    // Returns the state from which to resume an interrupted restore of the same snapshot or surviving member. Returns null if no such
+    // restore can be resumed.
     private static RestoreState? Resumed(RestoreState state)
     {
         RestoreRecord[] marks =
@@ -294,8 +297,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return null;
         }
 
-        // Do not resume the interrupted restore if etcd has already run with the restored data while some member is still not restored.
-        // That member would get older data than its peers under the same cluster ID. Start a new restore instead.
+        // Start a new restore, instead of resuming the interrupted one, if some restored members have already run while other members are
+        // not restored yet. Resuming would give those other members older data than their peers, under the same cluster ID.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
         return hasRun && resumed.Pending.Length > 0 ? null : resumed;
@@ -368,9 +371,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken);
     }
 
-    // Returns two etcd revisions: the newest one known before the restore, and the one that the restored data is bumped to. The result is
-    // cached. Make the first call before the members' old data is moved aside, because that data is read here. This order does not matter
-    // if an interrupted attempt has already recorded the revisions on the hosts.
+    // Returns two etcd revisions: the newest revision known before the restore, and the higher revision at which the restored cluster
+    // starts. The first call reads the members' old data and caches the result, so it must happen before that data is moved aside. If an
+    // interrupted restore has recorded both revisions on the hosts, the recorded values are used instead.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Features.Restore;
 /// Restores one member's data from a snapshot. The new data is first built next to the old data. Then the old data is moved aside, and the
 /// new data is renamed into its place. Each step may be interrupted and repeated.
 /// </summary>
-/// <param name="target">The desired member. Its topology has the new cluster token.</param>
+/// <param name="target">The member to restore. Its topology already has the initial-cluster-token of the restored cluster.</param>
 internal sealed class DataRestorer(HostSession session, MemberTarget target)
 {
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
@@ -23,8 +23,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     private string Begin => $"folder={PosixShell.Quote(RestoreRecord.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
 
     /// <summary>
-    /// Records the restore in the working directory on the host. Files from a different restore are deleted. An existing directory that
-    /// this module did not create is moved aside.
+    /// Creates the restore's working folder on the host, and writes a marker file that identifies this restore. Files that a different
+    /// restore left in the folder are deleted. An existing folder of that name that EtcdHa did not create is moved aside.
     /// </summary>
     public Task MarkAsync(string source, RestoreRevisions revisions, CancellationToken cancellationToken) => ChangeAsync(
         "begin the restore",
@@ -56,7 +56,7 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     /// surviving member, whose data may have changed since the interruption.
     /// </summary>
     public Task DeleteStaleFilesAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
-        "check for an earlier copy of the snapshot",
+        "delete stale files of an interrupted restore",
         $$"""
         if [ "$(cat -- "$folder/sum" 2>/dev/null)" != {{file.Sha256}} ]; then
             rm -rf -- "$folder/data"
@@ -147,7 +147,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     /// deleted the restore's working folder on this host.
     /// </summary>
     public Task MarkStartedAsync(CancellationToken cancellationToken) => ChangeAsync(
-        "record the start of the members", "[ ! -d \"$folder\" ] || { : > \"$folder/started\"; sync -- \"$folder\"; }\n", ShortTime,
+        "record that the restored members are starting",
+        "[ ! -d \"$folder\" ] || { : > \"$folder/started\"; sync -- \"$folder\"; }\n", ShortTime,
         cancellationToken);
 
     private string Script(string text) => Begin + text.ReplaceLineEndings("\n");

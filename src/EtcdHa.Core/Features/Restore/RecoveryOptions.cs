@@ -25,7 +25,8 @@ internal sealed class RecoveryOptions(ClusterContext context)
             return Numbered([.. targets.Where(s => s.Service != EtcdServingState.Serving).SelectMany(WithQuorum)]);
         }
 
-        // A host that cannot be inspected may still have all its data, so it counts toward a possible quorum.
+        // When deciding whether starting the members could restore the quorum, also count hosts that cannot be inspected. Such a host may
+        // still have all its data.
         MemberData[] able = [.. targets.Where(s => s.Data is null), .. DataGroup.Largest(targets, s => s.Data)];
         bool mayServe = able.Length > context.Topology.Members.Count / 2;
         ILookup<EtcdRecoveryMethod, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Method);
@@ -45,8 +46,8 @@ internal sealed class RecoveryOptions(ClusterContext context)
     private EtcdRecoveryOption[] WithQuorum(MemberData target)
         => target.IsUnreachable ? [Start([target]), Replace(target)] : [target.CanStart ? Start([target]) : Repair(target)];
 
-    // Sorts the recovery options by revision and then by Raft index, never by file time. The revision takes precedence, because each
-    // restore resets the Raft term and index.
+    // Sorts the recovery options so that the newest data comes first: by etcd revision, then by Raft index, never by file time. The Raft
+    // index alone is unreliable, because every restore resets it.
     private static IEnumerable<EtcdRecoveryOption> NewestFirst(IReadOnlyList<EtcdRecoveryOption> all)
     {
         long? newest = all.Max(o => o.Revision);
@@ -145,8 +146,8 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
     private sealed record Seen(DataDirectoryState Data, long? Size, HostEtcd Etcd);
 
-    // The data that a member has on its host. The Data property is null if the host does not answer, or if etcd's data is not in the
-    // topology's data directory.
+    // The state of one member and of the etcd data on its host. Data is null if the host is unreachable, or if etcd keeps its data
+    // somewhere other than the topology's data directory.
     private sealed record MemberData(EtcdMember Member, EtcdServingState Service, string Reason, DataDirectoryState? Data, long? Size)
     {
         public DataPosition? Position { get; init; }

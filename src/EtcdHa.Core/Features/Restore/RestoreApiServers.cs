@@ -20,7 +20,8 @@ internal sealed class RestoreApiServers(
 
     public IEnumerable<string> RestartableHosts => Restartable.Select(server => server.HostName);
 
-    /// <summary>The message that lists the components the operator still has to restart.</summary>
+    /// <summary>The message that tells the operator which Kubernetes components still have to be restarted after the etcd
+    /// restore.</summary>
     public string Advice => "etcd was restored. "
         + (_restarted.Count > 0 ? $"The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
             : "No API server was restarted. Restart all of them now. ")
@@ -63,11 +64,11 @@ internal sealed class RestoreApiServers(
         }
     }
 
-    /// <summary>Restarts the API servers one at a time. Every failure becomes part of <see cref="Failure"/>.</summary>
+    /// <summary>Restarts the API servers one at a time. Failed restarts are collected and reported through <see cref="Failure"/>.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
-        // Restart every API server, even the only one that is ready. A short outage is better than an API server whose cache holds data
-        // from before the restore.
+        // Restart every API server, even if no other API server is ready and the restart causes an outage. Without a restart, the API
+        // server's cache would keep data from before the restore, which is worse than a short outage.
         _failures.AddRange(await ApiServerRollout.RestartAllAsync(Restartable, ApplyAsync, cancellationToken));
 
         async Task ApplyAsync(ApiServerHost server)
@@ -82,8 +83,8 @@ internal sealed class RestoreApiServers(
     {
         await host.InspectAsync(cancellationToken);
 
-        // Skip an API server that uses none of the restored members. A test restore on other hosts may use a copy of the production
-        // topology, which still lists the production control plane.
+        // Do not restart an API server that uses none of the restored members. Otherwise, a test restore on other hosts could restart the
+        // production API servers, because a copy of the production topology still lists them.
         if (host.Found.Manifest is { } manifest
             && !ControlPlaneInspector.UsesMembers(
                 (await ControlPlaneInspector.InspectApiServerAsync(host.Session, topology, cancellationToken)).Rows))

@@ -57,7 +57,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
             }.When(stopsSurvivor),
             new("build-data", "Copy the snapshot to the hosts, verify its checksum, and restore it beside the old data")
             {
-                Pending = Change.On(open, $"write the snapshot and the new data to {folder}"),
+                Pending = Change.On(open, $"write the snapshot, and the data restored from it, to {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),
             },
             new("swap-data", "Verify again that there is no quorum, and replace the old data with the restored data")

@@ -53,7 +53,8 @@ internal sealed record RestoreSource(string Id)
             await database.DownloadAsync(copy, _ => { }, cancellationToken);
             EtcdSnapshot found = SnapshotReader.Read(copy, path, cancellationToken);
             RestoreSource fetched = found.Sha256 != database.Sha256
-                    ? throw new EtcdClusterException(EtcdError.SnapshotCorrupt, Id, "its checksum does not match the file on the host")
+                    ? throw new EtcdClusterException(
+                        EtcdError.SnapshotCorrupt, Id, "the checksum of the downloaded database differs from that of the file on the host")
                 : found.Integrity == EtcdSnapshotIntegrity.Invalid
                     ? throw new EtcdClusterException(EtcdError.SurvivorDataCorrupt, Id, found.Findings[^1]) { Subject = Survivor }
                 : this with { File = copy, Content = found };
@@ -73,7 +74,8 @@ internal sealed record RestoreSource(string Id)
     /// <summary>Returns the snapshot's path, or names the member whose data is restored.</summary>
     public override string ToString() => Survivor is null ? File!.Name : $"the data of {Survivor}";
 
-    // The file contains the cluster's secrets. It is deleted while still open, so that nothing remains even if this process is killed.
+    // Creates a temporary file for a downloaded etcd database, which contains the cluster's secrets. The file is deleted while still open,
+    // so that nothing remains on disk even if this process is killed.
     private static FileStream CreateUnlinked(string path)
     {
         FileStreamOptions options = new()

@@ -23,8 +23,8 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
     public EtcdMember[] Missing => [.. Desired.Members.Except(Members)];
 
     /// <summary>
-    /// The members that still need the restored data. In a restore from a member's data, all members need it until that source member has
-    /// been restored too, because the source data may have changed since the other members were restored.
+    /// The members whose data still has to be restored. If the data comes from a surviving member that has not been restored itself yet,
+    /// all reachable members are included. The survivor's data may have changed, so copies that were restored earlier may be outdated.
     /// </summary>
     public EtcdMember[] Pending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
         ? Members
@@ -36,7 +36,7 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
         => DataOwnership.Of(Desired, member, Hosts[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
 
     /// <summary>
-    /// Returns the record that the current restore has written to a member's host, or null if the host has no such record.
+    /// Returns the marker that this restore wrote to a member's host so that it can be resumed, or null if the host has no such marker.
     /// </summary>
     public RestoreRecord? MarkOf(EtcdMember member)
         => Hosts.GetValueOrDefault(member.Name)?.Mark is { } mark && mark.Token == Desired.InitialClusterToken ? mark : null;

@@ -16,7 +16,8 @@ internal sealed class ClusterReporter(ClusterContext context)
     /// <summary>The backups on the workstation. Backups of other clusters are ignored.</summary>
     public IReadOnlyList<EtcdBackup> Backups { get; init; } = [];
 
-    /// <param name="queryHealth">Queries the endpoints. Null to skip the health check.</param>
+    /// <summary>Inspects the hosts and creates the cluster report.</summary>
+    /// <param name="queryHealth">Checks the health of the etcd endpoints. Null to skip the health check.</param>
     public async Task<ClusterReport> MakeAsync(
         PlanRequest request,
         EtcdRun? run,
@@ -65,7 +66,8 @@ internal sealed class ClusterReporter(ClusterContext context)
         return [.. request.Topology.Members.Select(m => seen[m.Name])];
     }
 
-    // Without the certificates of the staging folder, the plan would list every file as a pending change.
+    // Creates the plan of pending changes for the report, or returns the reason why there is no plan. No plan is created if the staging
+    // folder has no certificates, because that plan would wrongly list every file as changed.
     private async Task<(EtcdPlan? Plan, string? Problem)> CompareAsync(
         PlanRequest request, IReadOnlyList<ReportedHost> seen, CancellationToken cancellationToken)
     {

@@ -13,7 +13,9 @@ internal static class ClusterStatus
     private const ulong MaxLag = 5000;
     private const double QuotaWarningRatio = 0.8;
 
-    /// <param name="certificateNotAfter">The first expiry of the certificates that the health checks do not cover. Null if unknown.</param>
+    /// <summary>Computes the status of a cluster from the results of its health, backup and certificate checks.</summary>
+    /// <param name="certificateNotAfter">The earliest expiry time of the certificates that the health checks did not see. Null if
+    /// unknown.</param>
     /// <param name="backups">The known backups. Backups of other clusters are ignored.</param>
     /// <param name="schedule">The state of the backup schedule. Null if there is no schedule or the hosts were not queried.</param>
     /// <param name="controlPlane">The API servers' certificates. Null if they were not checked.</param>
@@ -32,7 +34,8 @@ internal static class ClusterStatus
         string[] pending = [.. quorum.Members.Where(m => m.IsLearner || m.Name == m.Id).Select(m => m.Name)];
         (long Size, long Quota)? fullest = Fullest(quorum.Topology, health);
         (ulong? newest, ulong? last) = (health.Max(h => h.RaftIndex), health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex));
-        // etcd reads the applied index after the Raft index, so during writes the applied index can be the higher one.
+        // Report no lag if the applied index is higher than the Raft index. This can happen during writes, because etcd reads the applied
+        // index later than the Raft index.
         ulong? lag = last > newest ? 0 : newest - last;
         DateTimeOffset? end = health.Select(h => h.CertificateNotAfter).Append(certificateNotAfter).Min();
         string[] problems =
@@ -129,7 +132,8 @@ internal static class ClusterStatus
                 h.DbSize!.Value, h.DbSizeQuota ?? EtcdQuota.Of(topology, h.Member ?? topology.Members[0])))
             .MaxBy(db => (double)db!.Value.Size / db.Value.Quota);
 
-    // Returns the cluster ID, which selects the cluster's backups. A restore changes the ID, so backups from before a restore are ignored.
+    // Returns the cluster ID, which is used to find the backups that belong to the cluster. A restore changes the cluster ID, so backups
+    // from before a restore no longer count.
     private static string? IdOf(EtcdQuorum quorum) => quorum.ClusterId
         ?? (EtcdIds.AreKnown(quorum.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(quorum.Topology)) : null);
 

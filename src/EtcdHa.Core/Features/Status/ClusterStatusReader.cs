@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Queries the status of a cluster. A slow or failing cluster does not affect the queries of other clusters.</summary>
 /// <param name="connector">Connects to hosts. The connections are closed when the query ends.</param>
 /// <param name="throughSsh">True to reach the members' ports through SSH.</param>
-/// <param name="backups">The backups in which to find the cluster's newest verified backup.</param>
+/// <param name="backups">The known backups. The status reports the cluster's newest verified backup among them.</param>
 /// <param name="time">The timeout for one cluster.</param>
 internal sealed class ClusterStatusReader(
     ISshConnector connector, bool throughSsh, SshTargetResolver targets, IReadOnlyList<EtcdBackup> backups, TimeSpan time,
@@ -26,7 +26,7 @@ internal sealed class ClusterStatusReader(
         limit.CancelAfter(time);
         try
         {
-            // WaitAsync abandons work that ignores the cancellation token.
+            // Use WaitAsync, so that the timeout applies even if the status query ignores its cancellation token.
             return await QueryAsync(topology, stagingPath, limit.Token).WaitAsync(limit.Token);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
@@ -41,8 +41,8 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    // Adds to the quorum status the problems that each member would have at its next start. The problems are found in the member's manifest
-    // or, if its host was not inspected, in the command line of the running etcd.
+    // Returns the quorum status with added problems that would appear when a member next starts, such as --force-new-cluster. Each member's
+    // manifest is checked. If the member's host was not inspected, the command line of the running etcd is checked instead.
     private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
     {
         Problems =
@@ -72,8 +72,8 @@ internal sealed class ClusterStatusReader(
         ClusterHosts? hosts = throughSsh ? allHosts : null;
         var probe = new HealthProbe(new EtcdHealthClient(), throughSsh ? pooled : null, targets);
 
-        // Give each member less than half of the total time, because two members can time out in sequence: first a member of the topology,
-        // then a member that is only in etcd's member list.
+        // Give each member 40% of the cluster's status timeout, because two timeouts can occur in sequence. The members of the topology are
+        // queried first. Members that appear only in etcd's member list are queried afterwards.
         TimeSpan memberTime = time * 0.4;
         await using var health = new EtcdClusterClient(probe, hosts, stagingPath, memberTime);
         using var queryLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -92,8 +92,8 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
-        // Once the members have been queried, give the optional checks only a little more time. They often hang, because a firewall drops
-        // traffic to the peer port or a host is down.
+        // Once the members have answered or timed out, give the optional checks (certificate expiry and --force-new-cluster) only another
+        // 10% of the status timeout. These checks often hang, because a firewall drops traffic to the peer port or a host is down.
         await Task.WhenAny(observing);
         queryLimit.CancelAfter(time * 0.1);
         await Task.WhenAll(observing, ending, saving, forcing, controlPlane);

@@ -12,8 +12,8 @@ namespace EtcdHa.Core.Features.Status;
 internal static class HostInspector
 {
     /// <summary>
-    /// Inspects a member's host for the report. This takes two queries; the second reads the digest of the etcd image. Private keys stay on
-    /// the host.
+    /// Inspects a member's host for the cluster report. The inspection takes two SSH round trips; the second reads the digest of the etcd
+    /// image. Private keys stay on the host.
     /// </summary>
     public static async Task<ReportedHost> ObserveAsync(
         HostSession session, MemberTarget target, ExpectedFiles expected, DateTimeOffset now, CancellationToken cancellationToken)
@@ -39,8 +39,8 @@ internal static class HostInspector
             Certificates(target, expected, answer));
     }
 
-    // Selects the paths that the report lists. The parent folders of the manifest and of the kubelet drop-in are left out, because they may
-    // have any owner and mode.
+    // Returns whether the cluster report lists a file or folder. The folders that contain the manifest and the kubelet drop-in are not
+    // listed, because EtcdHa requires no particular owner or mode for them.
     private static bool IsOfMember(StepChange change) => change.Step is FileStep or DirectoryStep { Enforce: true };
 
     // Returns the report rows for the kubelet's files. Their desired content depends on the kubelet version. If the host has no supported

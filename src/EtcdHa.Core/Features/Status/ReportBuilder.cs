@@ -33,7 +33,8 @@ internal static class ReportBuilder
         return report with { Summary = ReportSummarizer.Of(report, material) };
     }
 
-    // The image in the manifest gives the version of a member that does not answer.
+    // Returns the distinct etcd versions of the members. The image tags in the manifests are included, so that a member that does not
+    // answer is also covered.
     private static IEnumerable<Version> Versions(ReportMaterial material) => material.Health.Select(row => row.Version)
         .Concat(material.Hosts.Select(host => host.Host.Image)).OfType<string>()
         .Select(EtcdImage.VersionIn).OfType<Version>().Distinct().Order();

@@ -12,7 +12,7 @@ internal sealed class ReportCluster(EtcdTopology topology)
     public string Image { get; } = EtcdImage.For(topology);
     public string InitialCluster { get; } = topology.InitialCluster();
 
-    // The token is not a secret: it distinguishes clusters and grants no access.
+    // The report may show the initial-cluster-token, because the token is not a secret. It only distinguishes clusters.
     public string? InitialClusterToken { get; } = topology.InitialClusterToken;
     public string? BootstrapClusterId { get; } = EtcdIds.AreKnown(topology) ? EtcdIds.Hex(EtcdIds.ClusterId(topology)) : null;
     public int Quorum { get; } = (topology.Members.Count / 2) + 1;

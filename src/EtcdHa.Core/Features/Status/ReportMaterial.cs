@@ -15,7 +15,7 @@ internal sealed record ReportMaterial(
     /// <summary>The backups on the workstation. Backups of other clusters are ignored.</summary>
     public IReadOnlyList<EtcdBackup> Backups { get; init; } = [];
 
-    /// <summary>The plan of the pending changes. Null if no plan could be created.</summary>
+    /// <summary>The plan of the changes that would make the hosts match the topology. Null if no plan could be created.</summary>
     public EtcdPlan? Pending { get; init; }
 
     /// <summary>Why no plan could be created. Null if there is a plan.</summary>

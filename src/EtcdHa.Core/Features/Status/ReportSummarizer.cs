@@ -133,7 +133,7 @@ internal static class ReportSummarizer
         }
     }
 
-    // Reports values that should be the same on all hosts but differ.
+    // Returns a finding for each value that should be the same on all hosts but differs, such as the etcd version or the CA.
     private static IEnumerable<ReportFinding> Differences(ClusterReport report)
     {
         (string What, IEnumerable<(string Member, string? Value)> Values)[] shared =

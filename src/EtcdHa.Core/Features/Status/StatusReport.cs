@@ -26,8 +26,8 @@ internal static class StatusReport
         || cluster.Quorum.Members.Any(m => m is { ServingState: EtcdServingState.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
 
     /// <summary>
-    /// Returns a list that was collected from the members' status, or null for "unknown" if the list is empty and no member reported its
-    /// status.
+    /// Returns the given list of values that the members reported. Returns null, meaning "unknown", if the list is empty and no member
+    /// answered the status request.
     /// </summary>
     public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
         => cluster.Versions.Count > 0 || list.Count > 0 ? list : null;
@@ -100,7 +100,7 @@ internal static class StatusReport
     private static string[] Figure(string label, double? value, string unit = "")
         => value is { } known ? [string.Create(CultureInfo.InvariantCulture, $"{label}={known:0.#}{unit}")] : [];
 
-    // A note that applies to several clusters is written once.
+    // Returns the notes of all cluster statuses as output lines. A note that several clusters share gets only one line.
     private static IEnumerable<string> Notes(EtcdClusterStatus[] clusters) => clusters.SelectMany(s => s.Notes).GroupBy(note => note)
         .Select(same => clusters.Length == 1 ? $"Note: {same.Key}" : $"Note for {same.Count()} of {clusters.Length} clusters: {same.Key}");
 

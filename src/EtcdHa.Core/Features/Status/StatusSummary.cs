@@ -74,7 +74,7 @@ internal static class StatusSummary
                 cluster.State == EtcdClusterState.NoQuorum ? "List the recovery options:" : "If quorum is lost, list the recovery options:",
                 "$topology | Get-EtcdRecoveryOption");
 
-            // Suggest no further commands, because they all need a cluster with quorum.
+            // Suggest only recovery commands, because the cluster has no quorum and the other troubleshooting commands need one.
             yield break;
         }
 

@@ -15,8 +15,10 @@ internal static class MemberRemover
 {
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
+    /// <summary>Stops etcd on a member's host, and moves the member's files aside.</summary>
     /// <param name="wait">How long to wait for etcd to exit after its manifest is removed.</param>
-    /// <param name="onlyData">Whether to keep the certificates and the kubelet configuration, because the member will start again.</param>
+    /// <param name="onlyData">True to leave the certificates and the kubelet configuration in place, for a member that will start
+    /// again.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back, and nothing else was moved.</exception>
     public static async Task<EtcdMemberRemoval> RemoveAsync(
         HostSession session, EtcdTopology topology, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken,

@@ -18,7 +18,10 @@ internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, Kub
     public string Manifest => UnixPath.Join(options.ManifestDirectory, "etcd.yaml");
     public IReadOnlyList<string> Kubelet => [options.DropInPath, options.ConfigPath];
 
-    /// <summary>The argument that shows that the kubelet is running with the member's kubelet configuration.</summary>
+    /// <summary>
+    /// The kubelet's <c>--config</c> argument for this member. A running kubelet that has this argument uses the member's kubelet
+    /// configuration.
+    /// </summary>
     public string KubeletArgument => "--config=" + options.ConfigPath;
 
     public string Certificates => topology.CertificatesDirectory;

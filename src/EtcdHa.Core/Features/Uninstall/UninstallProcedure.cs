@@ -20,7 +20,7 @@ internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnl
 
     public EtcdMember[] Running => [.. Hosts.Where(host => host.IsRunning).Select(host => host.Member)];
 
-    /// <summary><see cref="Effect"/> as text. Empty if none of the members is running.</summary>
+    /// <summary>Describes how stopping the members affects the quorum. Empty if none of the members is running.</summary>
     public string EffectText => Effect is null ? "" : string.Create(
         CultureInfo.InvariantCulture,
         $"etcd on {string.Join(", ", Effect.Member)} stops; {Effect.Remaining} of {Effect.Voters} stay healthy, quorum {Effect.Quorum}")
@@ -78,7 +78,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
             members, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
         var state = new UninstallState([.. members.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
 
-        // A host on which the member is not installed is only reported as unchanged.
+        // Report the hosts that have no member installed as unchanged. For these hosts, RemoveAsync changes nothing.
         await RemoveAsync([.. state.Hosts.Where(host => !host.IsPresent)], "", cancellationToken);
         if (state.Running.Length == 0)
         {
@@ -90,14 +90,16 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
         {
             Effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, state.Running), view, TimeSpan.Zero),
 
-            // If the cluster has members that the topology does not list, the quorum must be kept for them.
+            // Even when the whole topology is uninstalled, the quorum must be kept if the cluster has members that the topology does not
+            // list, because those members keep running.
             MustKeepQuorum = !endsCluster || view.Quorum.Members.Any(m => m.Member is null),
         };
     }
 
     private static EtcdPhaseChange[] ChangesOf(MemberState host) =>
     [
-        // Also plan to stop etcd if only its manifest exists. A crash-looping etcd may have been down just when the host was inspected.
+        // Plan to stop etcd if its manifest exists, even if no etcd process was found. A crash-looping etcd may have been between restarts
+        // when the host was inspected.
         .. Change.On(host.IsRunning || host.Found.Contains(host.Paths.Manifest) ? [host.Member] : [], "stop etcd"),
         .. Change.On(
             host.Member,

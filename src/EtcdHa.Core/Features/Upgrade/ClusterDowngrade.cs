@@ -51,7 +51,8 @@ internal static class ClusterDowngrade
                 throw refusal ?? new EtcdClusterException(EtcdError.DowngradeFailed, topology, why) { Subject = topology };
             }
 
-            // Enable a downgrade only if all members answer, because an unreachable member's storage version is unknown.
+            // Turn on etcd's downgrade mode only if all members respond, because the data format version of an unreachable member is
+            // unknown.
             if (!isDoubtful && !isTaken && endpoint is not null && (target is null || rows.All(r => r.HasQuorum == true)))
             {
                 try

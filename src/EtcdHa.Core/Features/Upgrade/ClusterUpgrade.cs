@@ -30,8 +30,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private readonly Version? _oldest = Oldest(view);
 
     /// <summary>
-    /// One topology for each stage ("hop") of a multi-step upgrade, ending with the desired topology. Empty if no member reports its etcd
-    /// version.
+    /// The stages of the upgrade, in order. Each stage is a topology that all members must run before the next stage starts. The last stage
+    /// is the desired topology. Empty if no member reports its etcd version.
     /// </summary>
     public IReadOnlyList<EtcdTopology> Hops { get; } =
         Oldest(view) is null ? [] : UpgradePath.Hops(view.Quorum.Topology, desired, [.. Running(view).Select(m => m.Version)]);
@@ -61,19 +61,20 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         && VersionOf(desired)?.Minor > EtcdUpgrade.LastWithV2Store;
 
     /// <summary>
-    /// The stage of the upgrade that installs the desired etcd version. Once all members have completed it, a rollback is no longer
-    /// possible.
+    /// The topology that first installs the desired etcd version, after any intermediate versions. Once all members run this topology, the
+    /// upgrade can no longer be rolled back.
     /// </summary>
     public EtcdTopology Last => Hops.First(hop => hop.ImageTag == desired.ImageTag);
 
     /// <summary>
-    /// Whether a downgrade is in progress to an etcd minor version older than the desired one. That downgrade must be cancelled first.
+    /// Whether this upgrade must first cancel an unfinished downgrade. That is the case if the downgrade's target is an older etcd minor
+    /// version than this upgrade installs.
     /// </summary>
     public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
     /// <summary>
-    /// An unhealthy member that may still be starting after an interrupted upgrade; null if there is none. A member qualifies if its
-    /// manifest has the etcd version that the upgrade installs next, or the oldest etcd version that is running.
+    /// An unhealthy member that may just need more time to start after an interrupted upgrade; null if there is none. The member's manifest
+    /// must have one of two etcd versions: the version that the upgrade installs next, or the oldest version that any member runs.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
@@ -94,10 +95,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         .Select(g => $"{string.Join(", ", g.Select(m => m.Member))}: {g.Key}"));
 
     /// <summary>
-    /// Checks whether the requested change of the etcd version is a downgrade. Undoing a downgrade returns the cluster to the newest etcd
-    /// version that any member has.
+    /// Checks whether the requested change of the etcd version starts or continues a downgrade. Returns false if the change undoes an
+    /// unfinished downgrade, by returning to the newest etcd version that any member has.
     /// </summary>
-    /// <param name="wasBegun">See <see cref="IsDowngrade"/>.</param>
+    /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade.</param>
     public bool IsDowngradeDirection(bool wasBegun)
         => DowngradesData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
 
@@ -166,9 +167,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
     public IEnumerable<EtcdUpgradeCheck> Evaluate()
     {
-        // An interrupted upgrade may have given a member an etcd version that does not start. Such a member causes only a warning, because
-        // this upgrade replaces its etcd version. An unhealthy member with the same etcd version as the other members gets no such
-        // exception.
+        // Find the unhealthy members to which an interrupted upgrade gave an etcd version that does not start. These members cause only a
+        // warning, because this upgrade replaces that version. Any other unhealthy member causes an error.
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
@@ -185,7 +185,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             : problems.Length == 0
                 ? Row(
                     EtcdUpgradeCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
-                    $"That member gets etcd {Next} first. The others follow once it is healthy.")
+                    $"The unhealthy member gets etcd {Next} first. The others follow once it is healthy.")
             : Row(
                 EtcdUpgradeCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
                 "Repair the cluster first. Run Get-EtcdCluster and Test-EtcdClusterHealth for details.");
@@ -326,8 +326,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             string target = VersionOf(desired)!.ToString(2);
             rows.Add(await QueryAsync(EtcdUpgradeCheckKind.UpgradePath, VersionChange.ValidateDowngrade(target), _ => Row(
                 EtcdUpgradeCheckKind.Rollback,
-                $"Update-EtcdCluster -Undo can roll back while a member does not run etcd {target} yet (see -HoldLast); "
-                    + "after that, a rollback needs a new upgrade",
+                $"Update-EtcdCluster -Undo can roll back this downgrade until the last member runs etcd {target} (see -HoldLast); "
+                    + "after that, only a new upgrade can restore the newer version",
                 EtcdCheckSeverity.Information)));
         }
 

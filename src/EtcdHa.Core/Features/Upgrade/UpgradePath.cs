@@ -4,8 +4,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>
-/// Computes the upgrade path of a running cluster as a sequence of topologies, called hops. A hop starts only after all members have
-/// completed the previous hop.
+/// Splits the upgrade of a running cluster into stages, each described by a topology. A stage starts only after all members have completed
+/// the previous stage.
 /// </summary>
 internal static partial class UpgradePath
 {
@@ -37,15 +37,16 @@ internal static partial class UpgradePath
             return [desired];
         }
 
-        // The Kubernetes version determines the manifest format, and normally changes in the last stage of the upgrade. It changes earlier
-        // if an etcd version needs the new format: in a separate stage, just before that etcd version. No separate stage is used if a
-        // member already runs that etcd version, as in a rollback or a resumed upgrade.
+        // The topology's Kubernetes version determines the manifest format, and is normally changed in the last stage of the upgrade. If an
+        // intermediate etcd version needs the new manifest format, the Kubernetes version is changed in an extra stage before that etcd
+        // version is installed. The extra stage is omitted if a member already runs that etcd version, as in a rollback or a resumed
+        // upgrade.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // When the upgrade passes through an etcd minor version, pick a patch release at least as new as any that a member runs.
-            // Otherwise, that member would be downgraded.
+            // For an intermediate etcd minor version, use the newest patch release that any member already runs, if it is newer than the
+            // default. An older patch release would downgrade that member.
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {

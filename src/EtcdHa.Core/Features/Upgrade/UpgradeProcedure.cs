@@ -131,8 +131,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ClusterUpgrade upgrade = state.Upgrade;
         Version version = ClusterUpgrade.VersionOf(hop)!;
 
-        // Name this upgrade step after its etcd version. If an earlier step has the same etcd version, use the Kubernetes version as the
-        // name instead; such a step changes only the manifest format.
+        // Name this upgrade step after the etcd version that it installs. A step that keeps the etcd version of an earlier step changes
+        // only the manifest format, so name such a step after its Kubernetes version.
         string name = upgrade.Hops.First(h => ClusterUpgrade.VersionOf(h) == version) == hop ? $"{version}" : hop.KubernetesVersion;
         EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
         EtcdMember[] restarted =
@@ -159,8 +159,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ];
     }
 
-    // Returns a warning if this upgrade step moves all members to a newer etcd minor version, because Update-EtcdCluster -Undo cannot roll
-    // that back. Otherwise returns an empty string.
+    // Returns a warning that Update-EtcdCluster -Undo cannot roll back this upgrade step, if the step moves all members to a newer etcd
+    // minor version. Returns an empty string for any other step.
     private static string RollbackNotice(UpgradeState state, EtcdTopology hop)
         => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop)
             ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK"
@@ -284,8 +284,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.UpgradePaused, Context.Topology, versions) { Subject = hop };
         }
 
-        // Keep the staging folder's record of a downgrade only if this command downgrades the data or holds a member back (-HoldLast).
-        // Otherwise, all members run the same etcd version again, so clear the record.
+        // Clear the staging folder's "downgrade in progress" marker, because all members run the same etcd version again. The marker must
+        // stay in two cases: this command downgrades the data, or -HoldLast leaves one member on another version.
         Context.Staging.IsDowngrading &= upgrade.DowngradesData || isHeld;
     }
 

@@ -18,14 +18,19 @@ internal static class BackupScript
     /// <summary>The file that holds the result of the host's last backup attempt.</summary>
     public const string StatusPath = "/var/lib/etcdha/backup.status";
 
-    /// <summary>With this argument the script changes nothing, and exits with 0 only on the leader's host.</summary>
+    /// <summary>
+    /// The argument that makes the backup script only test for leadership. The script then changes nothing, and exits with 0 only on the
+    /// etcd leader's host.
+    /// </summary>
     public const string LeaderTest = "--is-leader";
 
-    // Holds "MEMBER-ID UNIX-TIME" of the leader's last backup. It is outside /registry, so Kubernetes does not see it.
+    // The etcd key that records the leader's last backup, with the value "MEMBER-ID UNIX-TIME". The key is outside /registry, so Kubernetes
+    // does not see it.
     private const string RecordKey = "/etcdha/last-backup";
 
-    // The other hosts take a backup if the leader's last backup is older than this many backup intervals. The extra quarter interval allows
-    // for the timer's random delay (a twelfth of the interval) and systemd's timer accuracy (a minute).
+    // Normally only the etcd leader's host takes backups. A follower's host takes one if the leader's last backup is older than this many
+    // backup intervals. The extra 0.25 allows for the systemd timer's random delay (a twelfth of the interval) and its accuracy (one
+    // minute).
     private const double MaxAgeInIntervals = 1.25;
 
     // The disk space, in bytes, that must stay free after a backup, because the database may still grow.

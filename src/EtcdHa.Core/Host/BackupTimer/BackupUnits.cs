@@ -36,7 +36,8 @@ internal static class BackupUnits
 
         """;
 
-    /// <summary>The command that takes a backup and waits for it. The result is in the host's status file.</summary>
+    /// <summary>The shell command that runs the backup service and waits for it to finish. The backup's result must be read from the backup
+    /// status file on the host.</summary>
     public const string Run = $"systemctl start -- {Service} || :\n";
 
     /// <summary>
@@ -62,7 +63,8 @@ internal static class BackupUnits
         """.ReplaceLineEndings("\n");
 
     /// <summary>
-    /// Returns the steps that install the script and unit files. The members' start times are spread evenly over the interval.
+    /// Returns the steps that install the backup script and its systemd units on a member's host. The backup times of the members are
+    /// spread evenly over the backup interval.
     /// </summary>
     public static IReadOnlyList<HostStep> Steps(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {
@@ -104,8 +106,8 @@ internal static class BackupUnits
         ];
     }
 
-    /// <summary>Returns the daily start times in systemd's <c>OnCalendar</c> syntax.</summary>
-    /// <param name="turn">The first start time of the day; less than the interval.</param>
+    /// <summary>Returns the times of day at which the backup timer fires, in systemd's <c>OnCalendar</c> syntax.</summary>
+    /// <param name="turn">The time of the day's first backup, measured from midnight UTC; less than the backup interval.</param>
     internal static string Calendar(TimeSpan interval, TimeSpan turn)
     {
         return interval < TimeSpan.FromHours(1)

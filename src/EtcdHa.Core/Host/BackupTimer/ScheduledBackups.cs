@@ -5,10 +5,11 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Host.BackupTimer;
 
-/// <summary>A backup that a host's timer took.</summary>
+/// <summary>A backup that was taken by the systemd backup timer on a host.</summary>
 /// <param name="ClusterId">The cluster's ID in lower-case hex.</param>
-/// <param name="Time">The time of the backup by the host's clock, which may have been wrong.</param>
-/// <param name="Revision">The etcd revision, which identifies the backup with a cluster's latest data.</param>
+/// <param name="Time">When the backup was taken, according to the host's clock. That clock may have been wrong.</param>
+/// <param name="Revision">The etcd revision of the backup. Of a cluster's backups, the one with the highest revision has the latest
+/// data.</param>
 internal sealed record ScheduledBackup(string Path, string ClusterId, DateTimeOffset Time, long Revision);
 
 /// <summary>The state of the scheduled backups on a host.</summary>

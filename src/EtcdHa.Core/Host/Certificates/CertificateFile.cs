@@ -11,7 +11,8 @@ namespace EtcdHa.Core.Host.Certificates;
 internal sealed record CertificateFile(string Name, string Path, string? KeyPath, string? CaPath)
 {
     /// <summary>
-    /// Returns a member's certificate files according to its etcd flags. Unset flags default to the paths in the kubeadm guide.
+    /// Returns the paths of a member's certificate files, as its etcd flags specify them. If a flag is not set, kubeadm's default path is
+    /// used.
     /// </summary>
     /// <param name="flags">The flags of the member's etcd; null if etcd is not running.</param>
     public static IReadOnlyList<CertificateFile> OfMember(string directory, EtcdCommandLine? flags)

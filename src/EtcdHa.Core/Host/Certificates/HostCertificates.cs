@@ -16,7 +16,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     private const int OthersRead = 0x3F;
     private const int OthersWrite = 0x12;
 
-    // A certificate file may also contain a private key. Key blocks are removed before any content leaves the host.
+    // The shell function that prints a certificate file. The file may also contain a private key, so PEM key blocks are removed before any
+    // content leaves the host.
     private const string Function = """
         blocks() {
             printf 'blocks|%s\n' "$({
@@ -32,7 +33,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
 
         """;
 
-    /// <summary>Returns a certificate status in which only the fields that are the same for all certificates of a host are set.</summary>
+    /// <summary>
+    /// Returns a template for the status of each certificate on a host. Only the topology, member, source and host name are set.
+    /// </summary>
     /// <param name="member">The member; null for a control plane host.</param>
     public static EtcdCertificateStatus TemplateFor(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
     {
@@ -78,8 +81,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             _ => null,
             cancellationToken)).Seen.Rows;
 
-    // The first round trip reads the certificates at kubeadm's default paths, and finds out which paths are actually configured. A second
-    // round trip is needed only if the configured paths differ.
+    // Reads a host's certificates in one or two SSH round trips. The first reads the certificates at kubeadm's default paths, and finds out
+    // which paths are actually configured. The second is needed only if the configured paths are not the defaults.
     private async Task<(ObservedCertificates Seen, HostAnswer First)> ObserveAsync(
         HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer?, IReadOnlyList<CertificateFile>> filesOf,
         Func<string, CertificateProfile?> profileOf, CancellationToken cancellationToken)
@@ -162,7 +165,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     // Only regular files are checked, because the mode of a symbolic link is meaningless.
     private static bool IsAccessibleToOthers(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
 
-    // etcd checks a peer's source address against the peer's certificate, unless the certificate has no SANs (listener_tls.go).
+    // Checks that a peer certificate lists the source addresses from which its host connects to the other members. etcd requires this,
+    // unless the certificate has no SANs (listener_tls.go).
     private static EtcdCertificateStatus WithSources(EtcdCertificateStatus peer, IReadOnlyList<string> sources)
     {
         string missing = string.Join(", ", sources.Except(peer.SubjectAlternativeName));
@@ -177,7 +181,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     }
 }
 
-/// <param name="Rows">One result per certificate file.</param>
+/// <summary>The certificates that were found on one host.</summary>
+/// <param name="Rows">The status of each certificate file.</param>
 /// <param name="CaPem">The CAs that the host trusts, as PEM.</param>
 internal sealed record ObservedCertificates(IReadOnlyList<EtcdCertificateStatus> Rows, string CaPem)
 {

@@ -24,7 +24,8 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     public CertificateDocument? Document => CertificateDocument.TryRead(Pem, out _);
 
     /// <summary>
-    /// Returns a query for the existing files in a certificates directory, by kubeadm's base name, such as <c>etcd/peer</c>.
+    /// Returns a query that reads the named certificates from a directory on a host. The query's result is keyed by kubeadm's base name,
+    /// such as <c>etcd/peer</c>, and omits missing files.
     /// </summary>
     public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(string directory, IEnumerable<string> names) => new(
         Function.ReplaceLineEndings("\n")
@@ -54,9 +55,9 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // Estimate when the staging folder's certificate was issued. Its notBefore may not tell, because kubeadm copies the CA's notBefore
-        // into every certificate. There are two estimates: the file time, and notAfter minus the validity period. The first is too late if
-        // the folder was copied, and the second if the validity period was shortened. So use the earlier of the two.
+        // Estimate when the staging folder's certificate was issued. notBefore is unreliable, because kubeadm copies it from the CA. The
+        // file's modification time is too late if the folder was copied. notAfter minus the validity period is too late if the configured
+        // period was shortened afterwards. So use the earlier of these two times.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

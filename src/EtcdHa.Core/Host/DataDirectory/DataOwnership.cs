@@ -45,7 +45,7 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             : ids.MemberId == EtcdIds.MemberId(topology, member)
                 ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data{SharedIds(topology)}")
             : found.IsListedAt(member.PeerUrl(topology))
-                ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data, according to the member list in the data")
+                ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data, according to the member list in that directory")
                     { IsListed = true }
             : new(EtcdDataOwner.ThisCluster, $"{holds}: the topology's cluster, but {WhichMember(topology, member, ids)}");
     }
@@ -68,6 +68,6 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
     private static string WhichMember(EtcdTopology topology, EtcdMember member, WalMetadata ids)
         => topology.Members.FirstOrDefault(m => EtcdIds.MemberId(topology, m) == ids.MemberId) is { } other
             ? $"the data of {other.Name}, not of {member.Name}"
-            : $"not the ID that {member.Name} got at bootstrap, {EtcdIds.Hex(EtcdIds.MemberId(topology, member))}: "
+            : $"the member ID is not the ID that {member.Name} got at bootstrap ({EtcdIds.Hex(EtcdIds.MemberId(topology, member))}): "
                 + "the member was added later, or had a different peer URL";
 }

@@ -32,8 +32,8 @@ internal static class HostDatabase
 
     private sealed class Pages(RemoteFile file, CancellationToken cancellationToken) : Stream
     {
-        // The number of bytes to fetch from the host at a time. With this size, the first read reaches bbolt's second meta page for every
-        // page size.
+        // The number of bytes of the etcd database to fetch from the host at a time. This is large enough for the first read to include
+        // both bbolt meta pages, whatever the database's page size.
         private const int ChunkLength = 128 << 10;
 
         private (long Start, ReadOnlyMemory<byte> Bytes) _piece = (-1, default);

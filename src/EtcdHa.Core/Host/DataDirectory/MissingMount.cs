@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record MissingMount(string MountPoint, string Source)
 {
     /// <summary>
-    /// The shell function <c>missing_mounts DATA WAL</c>, which prints the configured mounts of these two directories that are not mounted.
-    /// A manual mount (noauto) is reported only if the write-ahead log is missing too.
+    /// The shell function <c>missing_mounts DATA WAL</c>. It prints each file system that should hold etcd's data directory or write-ahead
+    /// log directory but is not mounted. A file system with the noauto option is printed only if the write-ahead log is also missing.
     /// </summary>
     public static string Function => ShellScript.Load("missing-mounts.sh");
 

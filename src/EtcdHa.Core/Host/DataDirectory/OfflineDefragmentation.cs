@@ -17,8 +17,8 @@ internal static class OfflineDefragmentation
     public static readonly TimeSpan Time = TimeSpan.FromMinutes(30);
 
     /// <summary>
-    /// Returns a script that copies etcdutl or etcdctl out of the running etcd container. The script opens the copy and then unlinks it, so
-    /// the tool stays usable after etcd stops and no file remains on the host.
+    /// Returns a script that copies etcdutl or etcdctl out of the running etcd container, so that the tool can be used after etcd stops.
+    /// The script keeps the copy open as a file descriptor and deletes its file name, so no file is left on the host.
     /// </summary>
     /// <param name="processId">The process ID of the running etcd.</param>
     public static string Prepare(int processId) => string.Create(CultureInfo.InvariantCulture, $$"""

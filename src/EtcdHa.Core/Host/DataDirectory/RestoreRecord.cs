@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>The record of an unfinished restore on a host, from which any workstation can resume the restore.</summary>
+/// <summary>The progress of an unfinished restore, as saved on a host. Any workstation can read it to resume the restore.</summary>
 /// <param name="Token">The initial-cluster-token of the restored cluster.</param>
 /// <param name="Source">The source of the restore: a snapshot's SHA-256 or a member name, plus the cluster ID and the image.</param>
 /// <param name="HasStarted">Whether members may already be running with the restored data. If so, the data must not be restored on any
@@ -14,7 +14,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record RestoreRecord(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)
 {
     /// <summary>
-    /// Returns the restore's working folder. It is next to the member's data, so that the restored data can be renamed into place.
+    /// Returns the path of the folder on the host in which a restore builds the new data. The folder is inside etcd's data directory, so
+    /// that a rename can move the new data into place.
     /// </summary>
     public static string Folder(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "restore");
 

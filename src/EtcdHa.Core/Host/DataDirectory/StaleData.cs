@@ -14,11 +14,14 @@ internal static class StaleData
 {
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Decides whether existing data is kept, moved aside or refused. Has no side effects.</summary>
+    /// <summary>
+    /// Decides what to do with etcd data that is already on the host of a member that is about to start: keep the data, rename its
+    /// directory, or throw. Has no side effects.
+    /// </summary>
     /// <param name="changes">The changes that start the member, including a <see cref="MoveAsideStep"/>.</param>
     /// <param name="answer">The host's response, with the manifest's state and the result of
     /// <see cref="DataDirectoryState.Query"/>.</param>
-    /// <returns>The changes, with the move enabled if it is needed.</returns>
+    /// <returns>The given changes. The <see cref="MoveAsideStep"/> is enabled if the directory must be renamed.</returns>
     /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryNotAdoptable</c>: nothing was changed.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<StepChange> changes, HostAnswer answer)
     {
@@ -46,7 +49,8 @@ internal static class StaleData
     }
 
     /// <summary>
-    /// Renames the member's existing data directory if <paramref name="changes"/> contains a <see cref="MoveAsideStep"/> that requires it.
+    /// Renames the member's existing data directory. Does nothing unless <paramref name="changes"/> contains an enabled
+    /// <see cref="MoveAsideStep"/>.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: an etcd process is using the data; nothing was moved.</exception>
     public static async Task MoveAsync(

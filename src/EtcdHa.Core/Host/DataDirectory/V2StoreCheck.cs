@@ -25,11 +25,13 @@ internal static class V2StoreCheck
     public static string Find(string runner) => $"{runner}{Program} --help > /dev/null\n";
 
     /// <summary>
-    /// Returns a script that checks for etcd v2 data after <see cref="MoveAsideScript.Stop"/> has stopped etcd. The script installs the new
-    /// manifest unless it finds v2 data. If etcdutl fails for another reason, the script prints <c>check-failed|why</c>.
+    /// Returns a script that runs etcdutl to look for etcd v2 keys in a stopped member's data. Unless v2 keys are found, the script then
+    /// installs the member's new manifest. If etcdutl fails for any other reason, the script prints <c>check-failed|</c> followed by the
+    /// error. Run the script after <see cref="MoveAsideScript.Stop"/>.
     /// </summary>
     /// <param name="data">The data directory, which is mounted at <c>/restore</c> in the etcdutl container.</param>
-    /// <param name="log">The write-ahead log directory. If etcdutl cannot find the log, it reports no v2 data.</param>
+    /// <param name="log">The write-ahead log directory. It must be correct, because etcdutl reports no v2 keys if it cannot find the
+    /// log.</param>
     public static string Run(string runner, string manifest, string data, string log) => "back_at_end\n" + runner + string.Create(
         CultureInfo.InvariantCulture, $$"""
         if ! tool_output=$({{Program}} --data-dir /restore{{Option(data.TrimEnd('/'), log)}} 2>&1); then

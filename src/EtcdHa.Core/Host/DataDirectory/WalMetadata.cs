@@ -22,6 +22,7 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
     private const ulong MetadataType = 1;
     private const ulong CrcType = 4;
 
+    /// <summary>Reads the member ID and cluster ID from the first bytes of an etcd write-ahead log file.</summary>
     /// <returns>The IDs; null if the file is empty, truncated, fails its checksum, or is not an etcd write-ahead log.</returns>
     public static WalMetadata? Read(ReadOnlySpan<byte> head)
     {
@@ -62,7 +63,7 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         return null;
     }
 
-    // Go's crc32.Update over the Castagnoli polynomial.
+    // Computes the CRC-32C (Castagnoli) checksum that etcd's write-ahead log uses, continuing from seed like Go's crc32.Update.
     private static uint Checksum(uint seed, byte[] data)
     {
         uint crc = ~seed;

@@ -35,5 +35,5 @@ internal sealed record FileFinding(FileFindingKind Kind, string Expected, string
     };
 }
 
-/// <summary>The result of a file check, together with its typed findings.</summary>
+/// <summary>The result of checking one file on a host: the row that the operator sees, and the problems that were found.</summary>
 internal sealed record CheckedFile(EtcdFileCheck Row, IReadOnlyList<FileFinding> Findings);

@@ -2,10 +2,16 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>Installs files together with their CA. Only files that differ are written, and a host with a different CA is refused.</summary>
+/// <summary>
+/// Installs a set of files that includes a CA certificate on a host. Only files that differ are written. A host that has a different CA
+/// certificate is refused.
+/// </summary>
 internal static class FilePlacement
 {
-    /// <summary>Returns the changes that the steps need, or throws if the host has a different CA. Has no side effects.</summary>
+    /// <summary>
+    /// Compares the desired files with the host's state, and returns the necessary changes. Throws if the host has a different CA
+    /// certificate. Has no side effects.
+    /// </summary>
     /// <param name="caPath">The path of the CA certificate, which must be one of the files that <paramref name="steps"/> install.</param>
     /// <param name="refusal">The error to throw if the host has a different CA certificate; null to replace that certificate.</param>
     public static IReadOnlyList<StepChange> Decide(
@@ -21,7 +27,10 @@ internal static class FilePlacement
             : changes;
     }
 
-    /// <summary>Applies changes with <see cref="HostSession.PlaceAsync"/>, calls the change hook, and logs each change.</summary>
+    /// <summary>
+    /// Applies file and directory changes to a host with <see cref="HostSession.PlaceAsync"/>, and logs each change. The changes run
+    /// through <see cref="StepTools.ApplyAsync"/>.
+    /// </summary>
     /// <returns>One result per step, including unchanged steps.</returns>
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StepChange> changes, HostState state, StepTools tools, CancellationToken cancellationToken)

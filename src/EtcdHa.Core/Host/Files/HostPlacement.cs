@@ -17,7 +17,10 @@ internal static class HostPlacement
 {
     private static string Functions => ShellScript.Load("placement.sh");
 
-    /// <param name="changes">The result of <see cref="StepComparer"/>. Unchanged steps and units are skipped.</param>
+    /// <summary>
+    /// Returns the shell script that applies file and directory changes on a host, and the file contents that it reads as input.
+    /// </summary>
+    /// <param name="changes">The changes that <see cref="StepComparer"/> found. Unchanged files and all systemd units are skipped.</param>
     /// <param name="placement">A unique ID of letters and digits, used in the names of the temporary directories.</param>
     /// <param name="attempt">The attempt number, from 1 to 9.</param>
     public static (string Script, IReadOnlyList<ReadOnlyMemory<byte>> Inputs) Script(
@@ -93,7 +96,8 @@ internal static class HostPlacement
         $"sync -- {Words(files)}",
     ];
 
-    // Ignore signals during the renames, so that a certificate and its key are replaced together.
+    // Returns the script lines that rename the temporary files to their final paths. The script ignores signals meanwhile, so that it
+    // cannot be stopped between replacing a certificate and replacing its private key.
     private static IEnumerable<string> PutAll(StagedChange[] files) => files.Length == 0 ? [] :
     [
         "trap '' HUP INT PIPE TERM",

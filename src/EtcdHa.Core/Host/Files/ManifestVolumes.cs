@@ -5,15 +5,14 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>Describes the host directories and files that a member's manifest mounts as volumes. All paths are host paths.</summary>
-/// <param name="Same">The mounted directories that are the same directory as the topology's data directory, even if the path
-/// differs.</param>
-/// <param name="Empty">Directories without a write-ahead log.</param>
-/// <param name="ConfigLines">The relevant lines of etcd's configuration file, by file path.</param>
+/// <param name="Same">The mounted directories that resolve to the topology's data directory, possibly through a different path.</param>
+/// <param name="Empty">The mounted directories that contain no etcd write-ahead log.</param>
+/// <param name="ConfigLines">The lines that EtcdHa needs from etcd's configuration file, keyed by the file's path.</param>
 internal sealed record ManifestVolumes(IReadOnlyList<string> Same, IReadOnlyList<string> Empty, ILookup<string, string> ConfigLines)
 {
-    // A shell cannot parse the manifest's YAML, so the script reports on every host path that could be etcd's data directory or
-    // configuration file. PodVolumes then picks the correct path on the workstation. This avoids a second round trip, which would slow down
-    // every poll.
+    // The shell function that inspects a manifest's volumes. A shell cannot parse YAML, so the function reports every host path that could
+    // be etcd's data directory or configuration file. PodVolumes then picks the correct path on the workstation. Parsing the manifest first
+    // would need a second SSH round trip for every status query.
     private static string Function => EtcdProcess.FileFunctions + ShellScript.Load("manifest-volumes.sh");
 
     /// <summary>An empty instance, for a host whose manifest volumes are unknown.</summary>

@@ -113,7 +113,7 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     private IEnumerable<FileFinding> ConfigFindings(FileStep file, PathState found) =>
         expected.KubeadmConfig is null || file.Matches(found.Sha256)
         ? []
-        : [new(FileFindingKind.Content, "the topology's kubeadm configuration", "content differs from the staging folder's")];
+        : [new(FileFindingKind.Content, "the topology's kubeadm configuration", "the file differs from its copy in the staging folder")];
 
     private IEnumerable<FileFinding> CertificateFindings(string name, PathState found, MemberFilesInspection inspected)
     {
@@ -130,7 +130,8 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
             : findings;
     }
 
-    // If the key file is identical to the staging folder's, its public key is known locally. Otherwise the host reports the public key.
+    // Checks that a private key file on the host matches its certificate. If the staging folder has an identical key file, the public key
+    // is taken from that copy. Otherwise the host reports the public key.
     private IEnumerable<FileFinding> KeyFindings(string name, PathState found, MemberFilesInspection inspected)
     {
         string certificateName = name[..^".key".Length] + ".crt";
@@ -139,10 +140,11 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
             ? staged.Key
             : inspected.PublicKey(name);
         string? text = key is null && inspected.IsUnreadable(name) ? "cannot be read as an unencrypted private key"
-            : key is null ? $"not compared with {certificateName}: the host has no openssl, and this key is not in the staging folder"
+            : key is null ? $"the private key was not checked against {certificateName}: "
+                + "the host has no openssl, and this key is not in the staging folder"
             : key.Problem is { } problem ? problem
             : certificate is null || CertificateChecks.NotAfterOf(certificate) is null
-                ? $"not compared: {certificateName} is missing or is not a certificate"
+                ? $"the private key was not checked: {certificateName} is missing or is not a certificate"
             : CertificateChecks.IsKeyOf(certificate, key) ? null
             : $"does not match {certificateName}";
         return text is null ? [] : [new(FileFindingKind.Key, "a key that matches its certificate", text)];

@@ -6,11 +6,15 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>The contents of a host's certificates directory: the full certificates, and only the public key of each private key.</summary>
+/// <summary>
+/// The certificates and keys that were found in a host's certificates directory. For a private key, only its public key is read from the
+/// host.
+/// </summary>
 internal sealed class MemberFilesInspection(
     Dictionary<string, string> certificates, Dictionary<string, string> publicKeys, IReadOnlyList<string> found)
 {
-    // A key is "unreadable" if openssl cannot derive its public key. Without openssl, the public key is unknown.
+    // Shell functions that print a certificate file and the public key of a private key file. public_key prints "unreadable" if openssl
+    // cannot read the key file. It prints an empty value if openssl is not installed.
     internal const string Functions = """
         certificate() { if [ -f "$1" ]; then printf 'crt|%s\n' "$(base64 -w0 < "$1")"; else echo 'crt|'; fi; }
         public_key() {

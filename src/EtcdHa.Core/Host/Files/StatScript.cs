@@ -8,9 +8,9 @@ namespace EtcdHa.Core.Host.Files;
 internal static class StatScript
 {
     /// <summary>
-    /// The script that sets <c>user</c>, <c>group</c> and <c>home</c> for the login user (before sudo). Access files in that home only
-    /// through <c>as_user PROGRAM …</c>, because root would follow any symbolic link that the account creates there. The program does not
-    /// inherit the connection's input.
+    /// The script that sets the shell variables <c>user</c>, <c>group</c> and <c>home</c> for the SSH login user, even under sudo. It also
+    /// defines <c>as_user PROGRAM …</c>, which runs a program as that user, without the SSH connection's standard input. Always use
+    /// <c>as_user</c> for files in the user's home directory, because root would follow any symbolic link that the user creates there.
     /// </summary>
     public const string Identity = """
         user=${SUDO_USER:-$(id -un)}
@@ -52,12 +52,12 @@ internal static class StatScript
 
         """;
 
-    // UnitFunction prints this character in place of the NUL between arguments.
+    // The separator between a process's command-line arguments in the output of UnitFunction. It replaces the NUL that /proc uses.
     private const char ArgumentSeparator = '\x1f';
 
-    // The shell function that inspects paths. It starts only three processes for any number of paths, because starting processes is slow.
-    // It appends "/." to a directory name, so that a link to a directory is followed. The output of sha256sum stays in $sums for later
-    // queries. In that output, a line starts with a backslash if its file name contains one.
+    // The shell function that inspects files and directories on a host. It starts only three processes for any number of paths, because
+    // starting processes is slow. It appends "/." to a directory name, so that a link to a directory is followed. It leaves the output of
+    // sha256sum in $sums for later queries. Note that sha256sum puts a backslash before the checksum if the file name contains a backslash.
     private static string PathFunction => ShellScript.Load("stat.sh");
 
     /// <param name="paths">The paths, each absolute or <c>~/…</c>.</param>

@@ -123,6 +123,7 @@ internal static class ImagePuller
             ? KubeadmImages.All(topology).First(i => i.Repository.EndsWith("/pause", StringComparison.Ordinal)).Image
             : null);
 
+    /// <summary>Chooses the container runtime on a host, and the tool that pulls images for that runtime.</summary>
     /// <exception cref="EtcdHostException"><c>ImageToolNotFound</c>, and the errors of
     /// <see cref="KubeletSettingsResolver.RuntimeFor"/>.</exception>
     public static (ImageTool Tool, ObservedRuntime? Runtime) Choose(MemberTarget target, KubeletFacts facts, List<string> warnings)
@@ -157,9 +158,9 @@ internal static class ImagePuller
                 + " Install crictl on the host to pull with all of containerd's settings.";
     }
 
-    // Chooses the directory of registry host settings to pass to ctr, which accepts only one. As in containerd (remotes/docker/config,
-    // HostDirFromRoot), it is the first directory in config_path that has a folder for the registry or a folder named _default. In a folder
-    // name, the registry's port can be written as :5000 or _5000_.
+    // Returns a script that chooses the directory with containerd's registry settings to pass to ctr. containerd's config_path can list
+    // several directories, but ctr accepts only one. The script picks the first directory that has a subfolder for the registry or a
+    // subfolder named _default, as containerd does (HostDirFromRoot). A subfolder name can write the registry's port as :5000 or _5000_.
     private static string HostsScript(string? configPath, string registry)
     {
         string[] names = [registry, registry.Replace(':', '_') + "_", "_default"];

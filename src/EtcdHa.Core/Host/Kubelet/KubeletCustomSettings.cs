@@ -42,16 +42,16 @@ internal static class KubeletCustomSettings
                 return change;
             }
 
-            // The old drop-in may point to the kubelet configuration file from the kubeadm HA etcd guide. That file stays on the host, but
-            // the kubelet stops reading it, so warn about its settings.
+            // The drop-in that is being replaced may refer to the kubelet configuration file at the path from the kubeadm HA etcd guide.
+            // The new drop-in refers to a different file, so warn that the settings in the old file no longer apply.
             string guidePath = KubeletOptions.GuideConfigPath;
             if (change.Path == options.DropInPath && guidePath != options.ConfigPath && old.Contains(guidePath, StringComparison.Ordinal))
             {
                 WarnIfDropped(guidePath, texts[guidePath], "no drop-in refers to this file any more");
             }
 
-            // Put the old file's checksum in the name of its backup. A retry then reuses the same backup, and other content never
-            // overwrites it. systemd ignores the backup, because its name does not end in .conf.
+            // Put the checksum of the replaced file in the name of its backup. A repeated command then reuses the backup, and a file with
+            // different content never overwrites it. systemd ignores the backup, because its name does not end in .conf.
             string kept = $"{change.Path}.{answer.State.Paths[change.Path].Sha256[..8]}";
             return WarnIfDropped(change.Path, old, $"the old file is kept as {kept}")
                 ? change with { BackupPath = kept, Reason = $"{change.Reason}; the old file is kept as {kept}" }

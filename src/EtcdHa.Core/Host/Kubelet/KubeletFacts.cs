@@ -31,9 +31,10 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRunti
 
         """;
 
-    // The script reads the kubelet's path from the main unit file, because EtcdHa's drop-in may still name an older binary. It lets
-    // containerd dump its own configuration, which resolves imports, defaults and older formats. That dump may hold registry passwords, so
-    // only the lines about plugins, cgroups, config_path and the sandbox image leave the host.
+    // The script that collects facts about the kubelet and the container runtimes. It reads the kubelet's path from the main systemd unit
+    // file, because EtcdHa's drop-in may still name an older binary. It asks containerd to dump its effective configuration, with imports,
+    // defaults and older formats resolved. That dump may hold registry passwords, so only the lines about plugins, cgroups, config_path and
+    // the sandbox image leave the host.
     private static string Script => AnswerFunction + ShellScript.Load("kubelet-facts.sh");
 
     public static HostQuery<KubeletFacts> Query { get; } = new(

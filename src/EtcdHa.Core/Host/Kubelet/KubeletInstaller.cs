@@ -84,8 +84,9 @@ internal static class KubeletInstaller
         };
     }
 
-    /// <exception cref="EtcdHostException">Thrown when the result is parsed: the kubelet is unusable, or does not support the
-    /// options.</exception>
+    /// <summary>Returns a query that inspects a host's kubelet and determines the changes that it needs.</summary>
+    /// <exception cref="EtcdHostException">Thrown when the host's response is parsed, if the kubelet is unusable or does not support
+    /// <paramref name="options"/>.</exception>
     public static HostQuery<KubeletDecision> Query(MemberTarget target, KubeletOptions options)
     {
         return new(KubeletCustomSettings.QueryScript(options), Decide)

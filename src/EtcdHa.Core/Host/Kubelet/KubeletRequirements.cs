@@ -9,8 +9,8 @@ internal static partial class KubeletRequirements
     private const int LongestPodName = 253;
 
     /// <summary>
-    /// Returns the kubelet's requirements that a host does not meet. Each entry names the related preflight check and the error that an
-    /// installation would throw.
+    /// Returns the problems that would keep the kubelet on a host from starting etcd. Each entry has the preflight check that reports the
+    /// problem, and the error that an installation would throw.
     /// </summary>
     public static IEnumerable<(EtcdHostCheckKind Check, EtcdHostException Error)> Unmet(
         MemberTarget target, KubeletOptions options, KubeletFacts facts)

@@ -30,10 +30,14 @@ internal static class KubernetesNode
         done
         """;
 
-    /// <summary>The existing kubeconfig that the kubelet runs with or is configured with; null when there is none.</summary>
+    /// <summary>
+    /// The query for the path of the kubelet's kubeconfig. The result is null if the kubelet has no kubeconfig or the file does not exist.
+    /// </summary>
     public static HostQuery<string?> KubeconfigQuery { get; } = new(Script, answer => answer.Value("kubeconfig"));
 
-    /// <summary>The error for a host whose kubelet has a kubeconfig; null when it has none.</summary>
+    /// <summary>
+    /// Returns an error if the host's kubelet has a kubeconfig, which means that the host is a Kubernetes node; otherwise null.
+    /// </summary>
     public static EtcdHostException? Refusal(string hostName, EtcdMember member, string? kubeconfig)
         => kubeconfig is null ? null : new(EtcdError.KubeletBelongsToCluster, hostName, kubeconfig) { Subject = member };
 }

@@ -37,8 +37,10 @@ internal static class UnitRestart
 
     private static string Wait => PosixShell.Uptime + ShellScript.Load("kubelet-wait.sh");
 
-    /// <param name="isEnabled">Whether the unit is already known to be enabled.</param>
-    /// <param name="isVerifiedLater">See <see cref="StepTools.EtcdVerifiesKubelet"/>.</param>
+    /// <summary>Returns the script that reloads systemd, and enables and restarts the kubelet.</summary>
+    /// <param name="isEnabled">Whether the kubelet's systemd unit is already known to be enabled.</param>
+    /// <param name="isVerifiedLater">Whether a later check of etcd also verifies that the kubelet runs
+    /// (<see cref="StepTools.EtcdVerifiesKubelet"/>).</param>
     public static string Script(string unit, bool isEnabled, bool isVerifiedLater)
         => $"name={PosixShell.Quote(unit)} enabled={(isEnabled ? 1 : 0)} later={(isVerifiedLater ? 1 : 0)}\n" + Listening + Restart;
 

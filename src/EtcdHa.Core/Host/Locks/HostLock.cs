@@ -25,8 +25,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private string? _seen;
 
     /// <summary>
-    /// Remembers the host's count of changes, so that a later script can detect that another command has changed the host. Only the count
-    /// from the first query is kept, because the plan may be based on that query.
+    /// Remembers the host's change counter, which increases whenever EtcdHa changes the host. A later script compares the counter to detect
+    /// changes by another command. Only the value from the first query of the host is kept, because the plan may be based on that query.
     /// </summary>
     public void RecordChangeCounter(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
@@ -42,8 +42,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         => RunAsync(script with { Text = HostLockScript.Wrap(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
     /// <summary>
-    /// Warns about an interrupted earlier command on the host, and removes that command's temporary files. Both happen when the host's lock
-    /// is acquired, normally at the first change. Call this method only if the host needs no change.
+    /// Warns about an earlier command that was interrupted on the host, and removes that command's temporary files. Call this method only
+    /// if the host needs no change. Otherwise, the first change does the same cleanup when it acquires the host's lock.
     /// </summary>
     /// <param name="openRun">The run ID of the command that was unfinished when the host was inspected.</param>
     public async Task CleanUpInterruptedRunAsync(string openRun, CancellationToken cancellationToken)
@@ -56,7 +56,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdLockException)
             {
-                // The lock is taken, so the earlier command is still running. That command will remove its own temporary files.
+                // The host is still locked, so the earlier command was not interrupted and is still running. That command will remove its
+                // own temporary files.
             }
         }
     }
@@ -122,8 +123,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         throw output.Answer.Unreadable();
     }
 
-    // Returns a script's output without the lock wrapper's output; null if the script never started. The wrapper prints a marker line just
-    // before the script starts, after it has taken the lock and written the journal.
+    // Removes the output of the locking code from a script's output. Returns null if the script never started. The locking code takes the
+    // host's lock, writes the journal, and then prints a marker line; the script's own output follows that line.
     private static RemoteOutput? OwnOutput(RemoteOutput output)
     {
         ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.StartMarker + "\n");
@@ -140,8 +141,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         {
             try
             {
-                // Never cancel a running heartbeat. The cancellation would still be stopping the heartbeat script while the lock is being
-                // released.
+                // Let a lock heartbeat that has started run to completion. If it were cancelled, the cancellation could still be stopping
+                // the heartbeat script when the release of the lock begins.
                 await shell().RunAsync(Script("renew the lock", HostLockScript.Heartbeat(run)), CancellationToken.None);
             }
             catch (EtcdSudoException e)

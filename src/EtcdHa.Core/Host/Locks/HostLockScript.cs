@@ -26,7 +26,9 @@ internal static class HostLockScript
     /// <summary>The exit code if the host has no flock command.</summary>
     public const int NoFlock = 94;
 
-    /// <summary>The marker line that precedes the wrapped script's own output.</summary>
+    /// <summary>
+    /// The line that the locking code prints just before it runs a script. The output after this line is the script's own.
+    /// </summary>
     public const string StartMarker = "begun|";
 
     /// <summary>
@@ -39,7 +41,9 @@ internal static class HostLockScript
 
         """;
 
-    /// <summary>The read-only script that prints the lock and every command in the host's journal, newest last.</summary>
+    /// <summary>
+    /// The read-only script that prints the host's lock file and the EtcdHa commands recorded in the host's journal, newest last.
+    /// </summary>
     public static string ReadJournal => Functions + """
         now
         [ ! -e /run/etcdha/step ] || flock -n /run/etcdha/step true || busy=1
@@ -58,7 +62,8 @@ internal static class HostLockScript
     // files from the directories listed in the journal. Deleting them is safe, because none of that command's scripts is still running.
     private static string Begin => ShellScript.Load("lock-acquire.sh");
 
-    // An exit code of 128 or more means that a signal stopped the script.
+    // The shell code that runs after a script has changed the host. It treats an exit code of 128 or more as a script that was stopped by a
+    // signal.
     private const string End = """
 
         )
@@ -78,7 +83,8 @@ internal static class HostLockScript
         => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{StartMarker}'\n";
 
     /// <summary>
-    /// Wraps a script that changes the host, so that it runs under the lock and its start and end are recorded in the journal.
+    /// Adds locking and journaling to a script that changes the host. The returned script runs while it holds the host's lock, and records
+    /// its start and end in the journal.
     /// </summary>
     /// <param name="isHeld">Whether this command has already acquired the lock. If so, the script fails unless the command still holds
     /// it.</param>
@@ -115,8 +121,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// Returns a script that releases the lock once none of this command's scripts is running. It archives the journal if the last script
-    /// has finished.
+    /// Returns a script that releases the host's lock. The script first waits until no other script of this command is running on the host.
+    /// If the command's last script ran to completion, the journal is also archived.
     /// </summary>
     public static string Release(HostRun run) => Variables(run, true, null) + $"failed={(run.HasFailed ? 1 : "")}\n" + Functions + """
         exec 8>>/run/etcdha/step

@@ -4,13 +4,14 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// Parses the output of <see cref="HostLockScript"/>. Lines that a power failure left malformed are skipped, never an error.
+/// Parses a host's lock and journal from the output of <see cref="HostLockScript"/>. Malformed lines are skipped without an error, because
+/// a power failure can leave such lines.
 /// </summary>
 internal static class RunJournalReader
 {
     /// <summary>
-    /// Returns every cmdlet execution (run) that a host has recorded, newest first. The lock's holder is included even if it is not in the
-    /// journal.
+    /// Returns every cmdlet execution that a host's journal records, newest first. The execution that currently holds the host's lock is
+    /// included even if the journal does not list it.
     /// </summary>
     /// <param name="answer">The output of <see cref="HostLockScript.ReadJournal"/>.</param>
     public static IReadOnlyList<EtcdRunJournal> ReadAll(RemoteAnswer answer)

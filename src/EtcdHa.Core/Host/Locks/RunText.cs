@@ -13,7 +13,9 @@ internal static class RunText
     {
         string host = output.Host;
         EtcdRunJournal? holder = RunJournalReader.Holder(output.Answer);
-        string lost = holder is null ? "the host was rebooted, or the lock was broken" : $"{Describe(holder)} took over the lock";
+        string lost = holder is null
+            ? "the host was rebooted, or someone removed the lock"
+            : $"{Describe(holder)} took over the lock";
         return output.ExitCode switch
         {
             HostLockScript.Locked when holder is not null => Locked(holder),
@@ -44,8 +46,8 @@ internal static class RunText
         string where = run.StepInFlight is { } step
             ? $"in the step '{step.Action}'{(run.HostName is null ? $" on {step.HostName}" : "")} that started at {Time(step.StartedAt)}"
             : "between two steps";
-        return $"{run.HostName ?? run.StagingPath}: an earlier run {how}, {where}: {Describe(run)}. "
-            + "This run removes the earlier run's temporary files and continues from there.";
+        return $"{run.HostName ?? run.StagingPath}: an earlier EtcdHa command {how}, {where}: {Describe(run)}. "
+            + "The current command removes the temporary files that were left behind, and continues the work.";
     }
 
     /// <summary>Describes a cmdlet execution by its owner, process, command and start time.</summary>

@@ -30,8 +30,8 @@ internal static class EtcdAdvisories
         (new(3, 6, 0), new(3, 6, 5), Defragmentation + "3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
-    // The etcd versions that allow a denial of service, because they have no time limit for TLS handshakes. This advisory is kept apart
-    // from the others because it also affects kubeadm's default images, and would cause a warning for every new topology.
+    // The etcd versions that are open to a denial-of-service attack, because they have no time limit for TLS handshakes. These versions
+    // include kubeadm's default images. They are not in the main advisory list, because every new topology would then get a warning.
     private static readonly (Version From, Version Before)[] WithoutHandshakeLimit =
         [(new(3, 5, 0), new(3, 5, 33)), (new(3, 6, 0), new(3, 6, 14)), (new(3, 7, 0), new(3, 7, 1))];
 

@@ -10,8 +10,8 @@ internal static class EtcdFlagConflicts
     public const string OldPrefix = "experimental-";
 
     /// <summary>
-    /// The experimental flags that became feature gates (server/features/etcd_features.go). The other experimental flags only lost their
-    /// prefix.
+    /// Maps each experimental etcd flag that became a feature gate to the name of that gate (server/features/etcd_features.go).
+    /// Experimental flags that are not listed here were only renamed: they lost the prefix <c>experimental-</c>.
     /// </summary>
     public static IReadOnlyDictionary<string, string> Features { get; } = new Dictionary<string, string>(StringComparer.Ordinal)
     {

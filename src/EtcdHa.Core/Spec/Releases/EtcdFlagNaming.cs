@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Renames extra arguments to match an etcd version. etcd 3.6 turned some experimental flags into feature gates and removed the
-/// <c>experimental-</c> prefix from the rest. etcd 3.7 removed the old names. An argument that the etcd version supports is renamed only if
-/// the manifest would otherwise have both the old and the new name.
+/// Renames extra etcd arguments to the names that an etcd version expects. etcd 3.6 turned some experimental flags into feature gates and
+/// removed the <c>experimental-</c> prefix from the rest. etcd 3.7 removed the old names. An old name that still works is kept, unless the
+/// manifest also contains the new name.
 /// </summary>
 internal static class EtcdFlagNaming
 {
@@ -18,8 +18,9 @@ internal static class EtcdFlagNaming
             return topology;
         }
 
-        // A member's argument replaces the topology's argument of the same name, which in turn replaces kubeadm's default. So if renaming
-        // creates a feature-gates argument, it must include the gates of the feature-gates argument that it overrides.
+        // Renaming an experimental flag can create a feature-gates argument. That argument overrides any inherited feature-gates argument
+        // (a member inherits from the topology, and the topology from kubeadm's defaults). Pass the inherited arguments along, so that
+        // their gates are not lost.
         EtcdNameValue[] beside = [.. VersionGate.DefaultArguments(topology)];
         EtcdNameValue[] all = Rename(topology.ExtraArgs, etcd, beside);
         beside = [.. all, .. beside.Where(b => all.All(a => a.Name != b.Name))];

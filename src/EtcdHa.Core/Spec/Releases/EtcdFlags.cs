@@ -13,7 +13,7 @@ internal static class EtcdFlags
     /// <summary>The flag of the metrics and probe listener.</summary>
     public const string ListenMetricsUrls = "listen-metrics-urls";
 
-    /// <summary>The oldest etcd version that the flag table covers.</summary>
+    /// <summary>The oldest etcd version whose command line flags EtcdHa knows.</summary>
     public static Version Oldest { get; } = new(3, 2, 0);
 
     private static readonly FrozenDictionary<string, EtcdVersionSpan> Spans = new Dictionary<string, EtcdVersionSpan>(
@@ -81,7 +81,7 @@ internal static class EtcdFlags
         .. Rows("3.6.0", "3.7.0", "experimental-warning-unary-request-duration"),
     ]).ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>The flags that no version has removed, each with the version that added it.</summary>
+    /// <summary>The etcd flags that the newest known etcd version still supports, each with the etcd version that added it.</summary>
     public static IEnumerable<(string Name, Version Since)> Current { get; } =
         [.. Spans.Where(s => s.Value.RemovedIn is null).OrderBy(s => s.Key, StringComparer.Ordinal).Select(s => (s.Key, s.Value.Since[0]))];
 

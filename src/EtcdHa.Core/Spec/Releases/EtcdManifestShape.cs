@@ -34,7 +34,9 @@ internal sealed record EtcdManifestShape
     public bool RequestsEphemeralStorage { get; init; }
     public string PriorityClass { get; init; } = "system-cluster-critical";
 
-    /// <summary>Whether the manifest also sets the numeric priority, so that the kubelet stops etcd last.</summary>
+    /// <summary>
+    /// Whether the etcd manifest sets a numeric pod priority in addition to the priority class, so that the kubelet stops etcd last.
+    /// </summary>
     public bool WritesPriority { get; init; }
 
     public bool SetsSeccompProfile { get; init; }
@@ -42,7 +44,8 @@ internal sealed record EtcdManifestShape
     public bool NotifiesWatchProgress { get; init; }
 
     /// <summary>
-    /// Whether all arguments are sorted by name, then by value. If false, extra arguments come last, in the specified order.
+    /// Whether kubeadm sorts all etcd arguments in the manifest by name, then by value. If false, the extra arguments come last, in the
+    /// order that the user specified.
     /// </summary>
     public bool SortsExtraArgs { get; init; } = true;
 

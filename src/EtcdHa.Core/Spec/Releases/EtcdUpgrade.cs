@@ -56,8 +56,9 @@ internal static class EtcdUpgrade
     }
 
     /// <summary>
-    /// Returns the etcd versions that a downgrade passes through, one minor version at a time, ending with the desired version. Each
-    /// intermediate version is a release from which the members can be upgraded again.
+    /// Returns the etcd versions that a downgrade passes through, one minor version at a time, ending with the desired version. The
+    /// intermediate versions are those of the upgrade path in the opposite direction, so the members can be upgraded again from any of
+    /// them.
     /// </summary>
     /// <param name="newest">The newest etcd version that a member runs.</param>
     /// <param name="desired">The desired etcd version.</param>

@@ -16,7 +16,8 @@ internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? Re
         return etcd >= (first ?? Since[^1]) && (RemovedIn is null || etcd < RemovedIn);
     }
 
-    /// <summary>Returns a fragment for messages, such as <c>etcd added in 3.4.11 and removed in 3.7.0</c>.</summary>
+    /// <summary>Describes which etcd versions added and removed the feature, for use inside a message, such as <c>etcd added in 3.4.11 and
+    /// removed in 3.7.0</c>.</summary>
     public override string ToString() =>
         $"etcd added in {string.Join(" and ", Since)}{(RemovedIn is null ? "" : $" and removed in {RemovedIn}")}";
 }

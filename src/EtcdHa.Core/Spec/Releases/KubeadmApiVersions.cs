@@ -9,7 +9,8 @@ internal static class KubeadmApiVersions
     public const string Group = "kubeadm.k8s.io";
 
     /// <summary>
-    /// The first API version with a list of extra arguments, extraEnvs, encryptionAlgorithm, validity periods and timeouts.
+    /// The first kubeadm API version in which extraArgs is a list. This version also adds extraEnvs, encryptionAlgorithm, certificate
+    /// validity periods and timeouts.
     /// </summary>
     internal const string WithLists = "v1beta4";
 

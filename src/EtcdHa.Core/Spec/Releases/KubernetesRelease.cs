@@ -13,7 +13,7 @@ internal sealed record KubernetesRelease
     public required int CheckedPatch { get; init; }
 
     /// <summary>
-    /// Whether the files that EtcdHa generates for this Kubernetes version were compared with the output of a released kubeadm.
+    /// Whether EtcdHa's generated files for this Kubernetes version have been verified against the files that a released kubeadm generates.
     /// </summary>
     public bool IsCompared { get; init; } = true;
 
@@ -27,11 +27,15 @@ internal sealed record KubernetesRelease
     public required ImmutableArray<(int FromPatch, string Tag)> PreviousMinorEtcdTags { get; init; }
 
     /// <summary>
-    /// The oldest external etcd that this kubeadm accepts, by kubeadm's patch release (constants.MinExternalEtcdVersion).
+    /// The minimum version that kubeadm requires of an external etcd (kubeadm: constants.MinExternalEtcdVersion). Each etcd version is
+    /// listed with the first kubeadm patch release that requires it.
     /// </summary>
     public required ImmutableArray<(int FromPatch, Version Etcd)> MinimumExternalEtcd { get; init; }
 
-    /// <summary>The first patch release that uses registry.k8s.io, or null if all patch releases use k8s.gcr.io.</summary>
+    /// <summary>
+    /// The first patch release of this Kubernetes minor version whose default image registry is registry.k8s.io. Null if all its patch
+    /// releases use k8s.gcr.io.
+    /// </summary>
     public required int? RegistryFromPatch { get; init; }
 
     public required string PauseTag { get; init; }

@@ -87,9 +87,9 @@ internal static class KubernetesReleases
         => Find(KubernetesVersion.Parse(topology.KubernetesVersion), topology.ImageTag);
 
     /// <summary>
-    /// Returns the etcd image tag that a kubeadm version uses for a Kubernetes version. kubeadm has one tag per Kubernetes minor version
-    /// (constants.SupportedEtcdVersion), so the Kubernetes patch release does not matter. If the Kubernetes version is newer than kubeadm,
-    /// the result is the tag for kubeadm's own version.
+    /// Returns the etcd image tag that a given kubeadm release chooses for a given Kubernetes version. kubeadm has one tag per Kubernetes
+    /// minor version (constants.SupportedEtcdVersion). If the Kubernetes version is newer than the kubeadm release, returns the tag for the
+    /// kubeadm release's own minor version.
     /// </summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>.</exception>
     internal static string EtcdTag(KubernetesVersion kubernetes, KubernetesVersion kubeadm)
@@ -128,8 +128,9 @@ internal static class KubernetesReleases
                 _ => [.. etcdTags],
             },
 
-            // The oldest external etcd version that kubeadm accepts. The versions come from the recorded test output of each kubeadm
-            // release on conda-forge. The patch releases at which the minimum changes come from etcd_min_versions in kubesphere/kubekey.
+            // The oldest external etcd version that kubeadm accepts, by Kubernetes minor version and patch release. Source of the etcd
+            // versions: recorded output of the kubeadm releases on conda-forge. Source of the patch release numbers: etcd_min_versions in
+            // kubesphere/kubekey.
             MinimumExternalEtcd = minor switch
             {
                 <= 27 => [(0, new(3, 2, 18))],

@@ -3,9 +3,10 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Rejects incompatible combinations of Kubernetes version and etcd image. kubeadm writes such a manifest without a warning. etcd then
-/// exits on an unknown flag, or the kubelet kills etcd because the probes fail. The data is in <see cref="KubernetesReleases"/> (flags,
-/// probes and API versions by release), <see cref="EtcdFlags"/>, <see cref="Probes"/> and <see cref="EtcdAdvisories"/>.
+/// Rejects a topology whose etcd image cannot run with the manifest that kubeadm writes for the topology's Kubernetes version. kubeadm
+/// itself gives no warning. etcd would exit on an unknown flag, or the kubelet would kill etcd because the probes fail. The compatibility
+/// data is in <see cref="KubernetesReleases"/> (flags, probes and API versions by release), <see cref="EtcdFlags"/>, <see cref="Probes"/>
+/// and <see cref="EtcdAdvisories"/>.
 /// </summary>
 internal static class VersionGate
 {
@@ -15,14 +16,15 @@ internal static class VersionGate
     /// <summary>The features that the manifest's probes require from the etcd image.</summary>
     private static readonly (Func<EtcdManifestShape, bool> IsUsedBy, EtcdVersionSpan Versions, string Reason)[] Probes =
     [
-        // Sources for /livez and /readyz: etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5 (#17039); kubernetes/kubernetes#124465.
+        // etcd has the /livez and /readyz endpoints since 3.4.29 and 3.5.11. Sources: etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5
+        // (#17039); kubernetes/kubernetes#124465.
         (shape => shape.ReadinessPath is not null, EtcdVersionSpan.Of("3.4.29 3.5.11", null),
-            "the manifest's probes use /livez and /readyz, which"),
+            "the manifest's probes use /livez and /readyz"),
 
         // Before kubernetes/kubernetes#81385, kubeadm's liveness probe ran a shell command (util/staticpod EtcdProbe). Such a manifest does
         // not work with Kubernetes' etcd 3.6 images, which have no shell.
         (shape => !shape.ListensForMetrics, EtcdVersionSpan.Of("3.2.0", "3.6.0"),
-            "the manifest's probe needs a shell in the image, which"),
+            "the manifest's probe needs a shell in the image"),
     ];
 
     /// <summary>Checks that a normalized topology's etcd image supports the manifest's flags and probes.</summary>
@@ -45,7 +47,8 @@ internal static class VersionGate
                 EtcdError.ImageTagIncompatible, tag, topology.KubernetesVersion, reason, NearestPairs(topology));
         }
 
-        // A non-default metrics port adds --listen-metrics-urls, so check that the etcd version supports that flag too.
+        // If a member has a non-default metrics port, its manifest gets --listen-metrics-urls. The etcd version must then support that
+        // flag, like any extra argument.
         bool movesMetrics = topology.Members.Any(m => (m.MetricsPort ?? topology.MetricsPort) != EtcdManifestShape.KubeadmMetricsPort);
         string[] moved = movesMetrics ? [EtcdFlags.ListenMetricsUrls] : [];
         foreach (string flag in topology.ExtraArgs.Select(a => a.Name).Concat(moved).Distinct())
@@ -70,7 +73,7 @@ internal static class VersionGate
     public static IEnumerable<EtcdNameValue> DefaultArguments(EtcdTopology topology) =>
         ShapeOf(topology).RenamedArguments(EtcdImage.UsesCurrentFlagNames(KubernetesReleases.Of(topology), EtcdImage.TagOf(topology)));
 
-    // An extra argument replaces kubeadm's default argument of the same name.
+    // Returns the user's extra etcd arguments, plus each of kubeadm's default arguments that no extra argument of the same name replaces.
     private static List<EtcdNameValue> Effective(EtcdTopology topology) =>
         [.. topology.ExtraArgs, .. DefaultArguments(topology).Where(d => topology.ExtraArgs.All(e => e.Name != d.Name))];
 
@@ -81,11 +84,11 @@ internal static class VersionGate
         EtcdManifestShape shape = ShapeOf(topology);
         (string What, EtcdVersionSpan Versions)[] needs =
         [
-            .. FlagsOf(topology).Select(f => ($"the manifest has --{f}, which", EtcdFlags.Find(f)!)),
+            .. FlagsOf(topology).Select(f => ($"the manifest has --{f}", EtcdFlags.Find(f)!)),
             .. Probes.Where(p => p.IsUsedBy(shape)).Select(p => (p.Reason, p.Versions)),
         ];
         (string What, EtcdVersionSpan Versions) unmet = needs.FirstOrDefault(n => !n.Versions.Includes(etcd));
-        return unmet.What is null ? null : $"{unmet.What} {unmet.Versions}";
+        return unmet.What is null ? null : $"{unmet.What}, which {unmet.Versions}";
     }
 
     private static void CheckFlag(string flag, EtcdTopology topology, Version etcd, List<string> warnings)

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Spec.Topology;
 /// </summary>
 internal static partial class ArgumentRules
 {
-    private const string AddressAndPorts = "Set the member's Address and the ports.";
+    private const string AddressAndPorts = "Set the member's Address, ClientPort and PeerPort instead.";
     private const string Certificates = "Set CertificatesDirectory. The file names in that directory are fixed by kubeadm.";
 
     /// <summary>The flags that cannot be extra arguments, each with the reason or the setting to use instead.</summary>
@@ -35,10 +35,10 @@ internal static partial class ArgumentRules
         ["config-file"] = "etcd ignores all flags when it has a configuration file. Pass the settings as extra arguments.",
         ["discovery"] = "Discovery is not used. List the members in Members.",
         ["discovery-srv"] = "Discovery is not used. List the members in Members.",
-        ["force-new-cluster"] = "The flag would turn each member into a separate single-member cluster on every start.",
+        ["force-new-cluster"] = "With this flag, each member would form its own single-member cluster whenever it starts.",
     };
 
-    /// <summary>Checks whether a flag is reserved, so that an extra argument cannot set it to a different value.</summary>
+    /// <summary>Checks whether an etcd flag is reserved by EtcdHa. Users cannot override a reserved flag with an extra argument.</summary>
     public static bool IsOwned(string flag) => Owned.ContainsKey(flag);
 
     /// <summary>
@@ -128,7 +128,8 @@ internal static partial class ArgumentRules
         }
     }
 
-    // Allow an argument that repeats the value in kubeadm's manifest. Hand-written configurations often do that.
+    // Checks whether an extra argument has the same value that kubeadm's manifest already gives the flag. Such an argument is allowed,
+    // because hand-written configurations often repeat kubeadm's values.
     private static bool MatchesManifestDefault(EtcdNameValue argument, EtcdTopology topology)
         => ManifestDefault(argument.Name, topology) is { } value && argument.Value == value;
 
@@ -175,8 +176,8 @@ internal static partial class ArgumentRules
         }
     }
 
-    // ETCD_DATA_DIR stands for --data-dir. If both are set, etcd exits with "conflicting environment variable is shadowed by
-    // corresponding command-line flag" (etcd client pkg/flags).
+    // Rejects an ETCD_* environment variable if the matching flag is also set, such as ETCD_DATA_DIR with --data-dir. etcd would exit with
+    // "conflicting environment variable is shadowed by corresponding command-line flag" (etcd client pkg/flags).
     private static void RefuseShadowed(EtcdTopology topology)
     {
         HashSet<string> flags = [.. topology.ExtraArgs.Select(a => a.Name), .. Owned.Keys, .. ReplaceableFlags(topology)];
@@ -200,7 +201,7 @@ internal static partial class ArgumentRules
             return;
         }
 
-        string? reason = variable.Value.Length > 0 ? $"the variable also has the value '{variable.Value}'"
+        string? reason = variable.Value.Length > 0 ? $"the variable has both a field path and the value '{variable.Value}'"
             : FieldPath().IsMatch(path) ? null
             : $"'{path}' is not a pod field that the kubelet supports";
         if (reason is not null)
@@ -212,8 +213,9 @@ internal static partial class ArgumentRules
     /// <summary>Returns the flags in kubeadm's manifest that an extra argument may override.</summary>
     private static IEnumerable<string> ReplaceableFlags(EtcdTopology topology) => VersionGate.FlagsOf(topology).Append("snapshot-count");
 
-    // Process arguments cannot contain NUL, and UTF-8 cannot encode an unpaired surrogate. kubeadm reads the other characters but cannot
-    // write them to a manifest: go-yaml rejects them ("control characters are not allowed") or, for U+0085, folds them into a space.
+    // Checks whether a value has a character that cannot be passed to etcd. Process arguments cannot contain NUL, and UTF-8 cannot encode
+    // an unpaired surrogate. kubeadm cannot write U+007F to U+009F, U+FFFE or U+FFFF to a manifest: go-yaml turns U+0085 into a space, and
+    // rejects the rest ("control characters are not allowed").
     private static bool HasBadCharacter(string? value) =>
         value is null || value.EnumerateRunes().Any(r => r.Value is 0 or (>= 0x7F and <= 0x9F) or (>= 0xFFFD and <= 0xFFFF));
 

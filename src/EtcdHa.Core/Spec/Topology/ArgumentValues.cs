@@ -53,8 +53,8 @@ internal static class ArgumentValues
         && (!long.TryParse(argument.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
             || (number > 0 && number < least));
 
-    // etcd exits with "--election-timeout[1000ms] should be at least as 5 times as --heartbeat-interval[250ms]".
-    // If only one of the flags is set, it is compared with the other flag's default.
+    // Warns if the election timeout is less than 5 times the heartbeat interval or more than 50000 ms, because etcd then refuses to start.
+    // If the topology sets only one of the two flags, etcd's default is used for the other.
     private static IEnumerable<string> Elections(EtcdTopology topology)
     {
         (long heartbeat, long election) = (Milliseconds(topology, Heartbeat) ?? 100, Milliseconds(topology, Election) ?? 1000);
@@ -63,7 +63,7 @@ internal static class ArgumentValues
             yield return string.Create(
                 CultureInfo.InvariantCulture,
                 $"{Election} is {election} and {Heartbeat} is {heartbeat}. etcd requires an election timeout of at least 5 times the "
-                + $"heartbeat interval, and at most 50000.");
+                + $"heartbeat interval, and at most 50000 ms.");
         }
     }
 

@@ -38,8 +38,9 @@ internal static class BootstrapIds
     }
 
     /// <summary>
-    /// Checks whether a cluster ID belongs to the topology. If the topology records a cluster ID, the IDs must be equal. Otherwise, some or
-    /// all of the topology's members must have bootstrapped the cluster with the topology's token.
+    /// Checks whether the given cluster ID is the ID of the topology's cluster. If the topology records a cluster ID, the two IDs are
+    /// compared. Otherwise, the given ID must be one that etcd would compute from the topology's initial-cluster-token and some or all of
+    /// the topology's members.
     /// </summary>
     public static bool IsBootstrappedBy(EtcdTopology topology, ulong clusterId)
     {
@@ -66,8 +67,9 @@ internal static class BootstrapIds
     private static string UnexpectedClusterMessage(
         EtcdTopology topology, RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
-        // Do not warn if a member has the ID that this topology would give it and the initial-cluster-token is unique. This topology then
-        // did bootstrap the cluster, and the cluster ID differs only because members were removed later.
+        // Do not warn about the unexpected cluster ID if the cluster was provably bootstrapped from this topology. The proof is a member
+        // whose ID was derived from the topology's unique initial-cluster-token. The cluster ID then differs only because members were
+        // removed later.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
         {
             return "";
@@ -80,11 +82,11 @@ internal static class BootstrapIds
 
     private static string LeftoverDataMessage(EtcdTopology topology, RunningIds answer, string own) =>
         $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the other members run in the topology's cluster {own}. etcd logs "
-        + $"\"cluster ID mismatch\". The member's {topology.DataDirectory} is left over from another cluster. Unless you need that data, "
-        + "stop the member, move the directory aside and start the member again.";
+        + $"\"cluster ID mismatch\". The member's data directory {topology.DataDirectory} is left over from another cluster. Unless you "
+        + "need that data, stop the member, move the directory aside and start the member again.";
 
-    // Builds the warning for members that report different cluster IDs, none of which matches the topology. The warning cannot say which
-    // cluster is the correct one.
+    // Builds the warning for members that report different cluster IDs, none of which matches the topology. EtcdHa cannot know which of
+    // these clusters is the correct one, so the warning asks the operator to find out.
     private static string SplitClusterMessage(RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
         IEnumerable<RunningIds> others = answers.Where(a => a.ClusterId is not null && a.ClusterId != answer.ClusterId);

@@ -47,7 +47,7 @@ internal static class EnvironmentFields
 
     public static EtcdEnvironmentVariable Read(YamlMapReader map) => Read(map, valueIsOptional: false);
 
-    /// <summary>Writes the extra arguments and the environment variables, each as a list of names and values.</summary>
+    /// <summary>Writes etcd's extra arguments and environment variables to YAML, as two lists of name and value pairs.</summary>
     public static void Write(
         YamlLines yaml, int column, IReadOnlyList<EtcdNameValue> arguments, IReadOnlyList<EtcdEnvironmentVariable> variables)
     {

@@ -23,8 +23,8 @@ internal static class EtcdIds
     public static bool AreKnown(EtcdTopology topology) => topology is not { InitialClusterToken: null, IsTokenGenerated: true };
 
     /// <summary>
-    /// Checks whether the topology has its own token, so that its IDs identify one specific cluster. With etcd's default token, all
-    /// clusters on the same addresses have the same IDs.
+    /// Checks whether the topology has its own initial-cluster-token, which makes its member IDs and cluster ID unique. With etcd's default
+    /// token, all clusters on the same addresses have the same IDs.
     /// </summary>
     public static bool AreUnique(EtcdTopology topology) => topology.InitialClusterToken is not (null or DefaultToken);
 

@@ -3,9 +3,10 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Compares a control plane's configured etcd endpoints with a topology's members.</summary>
 internal static class ExternalEndpoints
 {
+    /// <summary>Matches the etcd endpoints that a control plane host uses with the members of the topology.</summary>
     /// <param name="row">A template with the values that all returned objects share.</param>
-    /// <param name="addresses">For each host name in an endpoint URL, the IP addresses that the name refers to on the control plane host.
-    /// For example, a DNS name or 127.0.0.1 can refer to a member's address.</param>
+    /// <param name="addresses">Maps the host part of each endpoint URL to its IP addresses, as seen from the control plane host. This lets
+    /// a DNS name or 127.0.0.1 match a member's address.</param>
     /// <returns>One object per endpoint, followed by one object for each member that no endpoint refers to.</returns>
     public static IReadOnlyList<EtcdExternalEndpoint> Compare(
         EtcdExternalEndpoint row, IEnumerable<string> endpoints, ILookup<string, string> addresses)

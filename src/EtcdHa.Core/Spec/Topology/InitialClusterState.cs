@@ -17,7 +17,10 @@ internal static partial class InitialClusterState
     /// </summary>
     public static string For(EtcdTopology topology, string text) => topology.ClusterId is null ? text : With(text, Existing);
 
-    /// <summary>Returns the text with <c>initial-cluster-state</c> switched between <c>new</c> and <c>existing</c>.</summary>
+    /// <summary>
+    /// Returns a manifest or kubeadm configuration with <c>initial-cluster-state</c> changed from <c>new</c> to <c>existing</c>, or the
+    /// reverse.
+    /// </summary>
     public static string Opposite(string text) => IsNew(text) ? With(text, Existing) : With(text, New);
 
     public static bool IsNew(string text) => Value().Match(text).Value == New;

@@ -137,7 +137,8 @@ internal static partial class KubeletFields
         }
     }
 
-    // Merges the fields in name order, so that the same settings always produce the same file. A PowerShell hashtable has no fixed order.
+    // Merges the user's kubelet settings into the KubeletConfiguration fields. A PowerShell hashtable has no fixed order, so the settings
+    // are sorted by name. The same settings then always produce the same file.
     private static void Merge(JsonObject given, JsonObject fields, string parent)
     {
         foreach ((string name, JsonNode? value) in given.OrderBy(f => f.Key, StringComparer.Ordinal))

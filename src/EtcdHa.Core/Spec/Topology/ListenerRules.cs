@@ -5,7 +5,8 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Validates the listen URLs that extra arguments add to a member's client and peer URLs.</summary>
 internal static class ListenerRules
 {
-    /// <param name="topology">The topology with the effective extra arguments of <paramref name="members"/>.</param>
+    /// <summary>Validates the listen URLs in etcd's extra arguments, and checks them for conflicts with each member's ports.</summary>
+    /// <param name="topology">The topology, with the extra arguments that apply to <paramref name="members"/>.</param>
     /// <param name="members">The members that use these extra arguments.</param>
     public static void Check(EtcdTopology topology, IReadOnlyList<EtcdMember> members, List<string> warnings)
     {
@@ -25,14 +26,15 @@ internal static class ListenerRules
             {
                 throw new EtcdTopologyException(
                     EtcdError.ExtraArgConflict, EtcdFlags.ListenMetricsUrls,
-                    $"The metrics port of {member} already sets this flag. Specify either the metrics port or the argument.");
+                    $"The MetricsPort of {member} already sets this flag. Specify either MetricsPort or the extra argument, not both.");
             }
 
             CheckConflicts(member, topology);
         }
     }
 
-    // The topology's metrics port does not apply to a member that has its own listen-metrics-urls.
+    // Returns whether a MetricsPort setting gives the member a metrics port other than kubeadm's default. The topology's MetricsPort is
+    // ignored for a member that has its own listen-metrics-urls argument.
     private static bool MovesMetrics(EtcdMember member, EtcdTopology topology)
     {
         bool hasOwn = member.ExtraArgs.Any(a => a.Name == EtcdFlags.ListenMetricsUrls);
@@ -50,7 +52,7 @@ internal static class ListenerRules
                 throw new EtcdTopologyException(
                     EtcdError.ExtraArgConflict,
                     listener.Flag,
-                    $"{member} cannot listen on the address of {other}. Set the flag per member with New-EtcdMember -ExtraArg.");
+                    $"{member} cannot listen on the address of {other}. Set this flag for each member with New-EtcdMember -ExtraArg.");
             }
 
             // Reject two listen URLs with the same address and port. etcd would fail with "bind: address already in use".

@@ -15,9 +15,9 @@ internal static class MemberArguments
     public const string InitialClusterToken = "initial-cluster-token";
 
     /// <summary>
-    /// Returns the topology with one member's effective settings. The member's extra arguments and variables come last and replace topology
-    /// entries of the same name. Appending a duplicate would not override the topology's value: up to v1beta3 a name has only one value,
-    /// and kubeadm 1.31 sorts duplicates by value.
+    /// Returns a copy of the topology with one member's extra etcd arguments and environment variables appended. Topology entries with the
+    /// same name are removed. Keeping both would not work: kubeadm's API up to v1beta3 allows only one value per name, and kubeadm 1.31
+    /// sorts duplicates by value, so the member's value might not win.
     /// </summary>
     public static EtcdTopology For(this EtcdTopology topology, EtcdMember member) => topology with
     {

@@ -82,7 +82,8 @@ internal static class MemberRules
         bool isForeignAddress = IpLiteral.TryParse(name, out _) && IpLiteral.Canonical(member.Address ?? "") != name;
         if (!DnsNames.IsSubdomain(name) || isForeignAddress)
         {
-            // Reject upper case too. kubeadm silently lower-cases the node name, which then no longer matches --name and initial-cluster.
+            // Reject an invalid member name, including a name with upper-case letters. kubeadm silently converts the node name to lower
+            // case, so it would no longer match etcd's --name and --initial-cluster.
             string suggestion = isForeignAddress ? "infra0" : DnsNames.Suggest(name) ?? "infra0";
             throw new EtcdTopologyException(EtcdError.MemberNameInvalid, name, suggestion);
         }
@@ -113,7 +114,8 @@ internal static class MemberRules
 
         if (address.IsIPv4MappedToIPv6)
         {
-            // Go formats a mapped address as IPv4 and .NET formats it as IPv6, so URLs, SANs and member IDs would not match.
+            // Reject an IPv4-mapped IPv6 address (::ffff:a.b.c.d). Go formats it as IPv4 and .NET formats it as IPv6, so EtcdHa's URLs,
+            // SANs and member IDs would not match those of kubeadm and etcd.
             throw new EtcdTopologyException(EtcdError.MemberAddressMapped, member.Name, text, address.MapToIPv4());
         }
 

@@ -140,11 +140,12 @@ internal static partial class SettingsRules
         }
     }
 
-    // kubeadm divides the timeout by the startup probe's period to get failureThreshold, a 32-bit number that must be at least 1.
+    // Validates the health check timeout. kubeadm divides this timeout by the startup probe's period (10 s) to get the probe's
+    // failureThreshold, which must be at least 1 and fit in 32 bits.
     private static void CheckHealthCheckTimeout(TimeSpan timeout)
     {
-        string? reason = timeout <= TimeSpan.Zero ? "not positive, so the startup probe would allow no failures"
-            : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "too long for the startup probe's failureThreshold"
+        string? reason = timeout <= TimeSpan.Zero ? "zero or negative, so etcd's startup probe would allow etcd no time to start"
+            : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "so long that the failureThreshold of etcd's startup probe would overflow"
             : null;
         if (reason is not null)
         {
@@ -154,7 +155,7 @@ internal static partial class SettingsRules
 
     private static void CheckValidity(string what, TimeSpan validity)
     {
-        string? reason = validity <= TimeSpan.Zero ? "not positive, so certificates would expire immediately"
+        string? reason = validity <= TimeSpan.Zero ? "zero or negative, so certificates would expire immediately"
             : validity > GoDuration.Max ? "longer than the maximum duration that kubeadm supports"
             : validity.Ticks % TimeSpan.TicksPerSecond != 0 ? "not a whole number of seconds"
             : null;

@@ -1,7 +1,8 @@
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// The changes that commands make to the user's topology file. Each change sets only the fields that the command is responsible for.
+/// Applies the result of a command to the topology in the user's file. Each method copies only the fields that the command is responsible
+/// for.
 /// </summary>
 internal static class TopologyChanges
 {
@@ -49,7 +50,9 @@ internal static class TopologyChanges
         ],
     };
 
-    /// <summary>Returns the file's topology with all settings that <c>Import-EtcdCluster -Refresh</c> reads from the hosts.</summary>
+    /// <summary>
+    /// Returns the topology from the user's file, updated with the settings that <c>Import-EtcdCluster -Refresh</c> read from the hosts.
+    /// </summary>
     /// <param name="file">The topology that the file holds.</param>
     /// <param name="refreshed">The topology that was read from the hosts.</param>
     public static EtcdTopology WithHostStateOf(this EtcdTopology file, EtcdTopology refreshed) => file.WithVersionOf(refreshed) with

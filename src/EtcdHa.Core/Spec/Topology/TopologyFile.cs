@@ -39,7 +39,8 @@ internal static class TopologyFile
     public static EtcdTopology Read(string yaml, string fileName) => TopologyFileReader.Read(yaml, fileName);
 
     /// <summary>
-    /// Returns the file's text: only non-default values, in a fixed order, with LF line endings. Reading the text yields an equal topology.
+    /// Serializes a topology as YAML. The text has only non-default values, in a fixed order, with LF line endings. Parsing the text yields
+    /// an equal topology.
     /// </summary>
     public static string Write(EtcdTopology topology) => TopologyFileWriter.Write(topology);
 }

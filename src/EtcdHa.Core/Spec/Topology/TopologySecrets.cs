@@ -8,7 +8,9 @@ internal static class TopologySecrets
         => topology.Members.Any(m => m.SshTarget is EtcdSshTarget target && AreIn(target)) || (topology.Ssh.JumpHost ?? []).Any(AreIn)
             || topology.ControlPlaneHosts().Any(AreIn);
 
-    /// <summary>Returns the target without its secrets. Its jump hosts keep their secrets.</summary>
+    /// <summary>
+    /// Returns a copy of an SSH target without its passwords and key passphrase. The secrets of its jump hosts are not removed.
+    /// </summary>
     internal static EtcdSshTarget Without(EtcdSshTarget target)
         => target with { Password = null, SudoPassword = null, KeyPassphrase = null };
 

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Suggests the intended field for a misspelled name.</summary>
+/// <summary>Suggests the correct name for a misspelled field in a YAML file.</summary>
 internal static class FieldNames
 {
     /// <summary>Returns the known field that is closest to <paramref name="name"/>, or null if no field is close enough.</summary>

@@ -191,7 +191,7 @@ internal sealed class GoYamlScalar
             Put(rune.ToString());
         }
 
-        // Remove the value's final line feed, because the caller ends the line.
+        // Remove the final line feed of the YAML scalar, because the caller writes its own line ending.
         if (_text[^1] == '\n')
         {
             _text.Length--;

@@ -3,8 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Applies the differences between two YAML trees to a text that a person wrote. Everything else in the text is kept: comments,
-/// key order, quoting, indentation and line endings. The caller verifies the result by reading it.</summary>
+/// <summary>
+/// Edits a hand-written YAML file so that it has the desired values. Everything else in the file is kept: comments, key order, quoting,
+/// indentation and line endings. The caller parses the edited text to verify it.
+/// </summary>
 internal sealed partial class YamlEditor
 {
     // The fields that identify an item of a YAML list. An old item and a new item are the same item if they have the same value in one of
@@ -17,11 +19,11 @@ internal sealed partial class YamlEditor
 
     private YamlEditor(string text) => (_text, _newline) = (text, text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n");
 
-    /// <summary>Returns the edited text.</summary>
-    /// <param name="text">The text to edit. Its root is a mapping.</param>
-    /// <param name="before">The current content as a tree. Compared with this tree, the text may use another notation for a value and may
-    /// include default values.</param>
-    /// <param name="after">The desired content, in the same notation as <paramref name="before"/>.</param>
+    /// <summary>Edits YAML text so that it has the desired content, and returns the edited text.</summary>
+    /// <param name="text">The YAML text to edit. Its root is a mapping.</param>
+    /// <param name="before">The current content as a tree. The text need not match this tree literally: the text may write a value
+    /// differently, and may contain default values that the tree omits.</param>
+    /// <param name="after">The desired content, as a tree that writes values in the same way as <paramref name="before"/>.</param>
     /// <exception cref="YamlTreeException">The text is not YAML, or its layout cannot be edited.</exception>
     public static string Apply(string text, YamlTree before, YamlTree after)
     {
@@ -43,9 +45,10 @@ internal sealed partial class YamlEditor
         return result.Append(text, position, text.Length - position).ToString();
     }
 
-    private static YamlTreeException Uneditable(YamlTree node) => new("the layout cannot be edited", node.Line, node.Column, null);
+    private static YamlTreeException Uneditable(YamlTree node)
+        => new("the YAML formatting at this position cannot be edited automatically", node.Line, node.Column, null);
 
-    // Returns false, without adding an edit, if the node must be replaced as a whole.
+    // Tries to edit a YAML node in place. Returns false, without recording an edit, if the whole node must be replaced instead.
     private bool TryEdit(YamlTree node, YamlTree? before, YamlTree after, bool inFlow)
     {
         if (before is not null && AreEqual(before, after))
@@ -213,7 +216,8 @@ internal sealed partial class YamlEditor
             return (line - (_text[..line].EndsWith("\r\n", StringComparison.Ordinal) ? 2 : 1), end);
         }
 
-        // The first key of a list item shares its line with the dash. When that key is removed, move the next key up to the dash.
+        // In YAML, the first key of a list item is on the same line as the item's dash. If that key is removed, move the next key onto that
+        // line.
         bool canMoveUp = i + 1 < children.Length && !children[i + 1].IsRemoved
             && string.IsNullOrWhiteSpace(_text[end..children[i + 1].Start]);
         return (children[i].Start, canMoveUp ? children[i + 1].Start : end);
@@ -235,7 +239,7 @@ internal sealed partial class YamlEditor
 
     private string LineBreak(Child child) => _newline + new string(' ', child.Start - StartOfLine(child.Start));
 
-    // Renders a mapping entry, or a list item if the key is null.
+    // Returns the YAML text of a mapping entry. If the key is null, returns the YAML text of a list item.
     private string Render(YamlTree parent, Child neighbor, YamlScalar? key, YamlTree value)
         => parent.IsFlow ? Flow(key, value) : string.Join(LineBreak(neighbor), Block(key, value));
 

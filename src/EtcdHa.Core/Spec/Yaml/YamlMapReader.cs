@@ -14,8 +14,9 @@ internal sealed class YamlMapReader
     private readonly bool _goYaml;
     private readonly Dictionary<string, YamlTree> _fields = new(StringComparer.Ordinal);
 
-    /// <param name="goYaml">Whether to read values as kubeadm does: a field without a value counts as absent, and YAML 1.1 Booleans and
-    /// numbers (<c>yes</c>, <c>0x10</c>) are not strings.</param>
+    /// <summary>Creates a reader for a YAML mapping.</summary>
+    /// <param name="goYaml">Whether to read values as kubeadm does. If true, a field without a value counts as absent, and YAML 1.1
+    /// Booleans and numbers (<c>yes</c>, <c>0x10</c>) are not accepted as strings.</param>
     public YamlMapReader(string fileName, string what, YamlTree node, IReadOnlyList<string> known, bool goYaml = false)
     {
         (_fileName, _what, _goYaml, Node) = (fileName, what, goYaml, node);

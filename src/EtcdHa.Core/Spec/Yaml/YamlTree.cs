@@ -142,8 +142,8 @@ internal abstract record YamlTree(int Line, int Column)
             bool isMerge = anchors is not null && key is { Value: "<<", IsPlain: true };
             foreach ((YamlScalar Key, YamlTree Value) entry in isMerge ? Merged(value) : [(key, value)])
             {
-                // As in kubeadm's go-yaml, a later key replaces an earlier key of the same name if either comes from a merge key (<<).
-                // Other duplicate keys stay in the list, so that they can be reported as errors.
+                // Handle duplicate keys as kubeadm's YAML parser does. If one of two equal keys comes from a YAML merge (<<), the later key
+                // wins. Otherwise keep both keys, so that the duplicate can be reported as an error.
                 string name = entry.Key.Value;
                 if (merged.Remove(name) || isMerge)
                 {
@@ -161,8 +161,8 @@ internal abstract record YamlTree(int Line, int Column)
         return WithRange(new YamlMap(entries, line, column), start, parser.Consume<MappingEnd>(), entries.LastOrDefault().Value);
     }
 
-    // Sets the start and end position of a list or mapping. In block style, the node ends with its last child, because the parser places
-    // the end event too late: at the next token, after any comments.
+    // Records where a YAML list or mapping starts and ends in the text. For a node in block style, use the end of its last child. The end
+    // that the parser reports would wrongly include any comments that follow the node.
     private static YamlTree WithRange(YamlTree node, ParsingEvent start, ParsingEvent end, YamlTree? last)
     {
         bool isFlow = start is SequenceStart { Style: SequenceStyle.Flow } or MappingStart { Style: MappingStyle.Flow };

@@ -9,7 +9,10 @@ internal interface ISshTransport : IAsyncDisposable
     /// </summary>
     bool IsOpen => true;
 
-    /// <summary>Whether a command may stay open and wait for more input. False if the host allows too few SSH sessions for that.</summary>
+    /// <summary>
+    /// Whether a remote command may keep running between requests and wait for more input. Such a command occupies an SSH session, so the
+    /// value is false if the host allows too few sessions.
+    /// </summary>
     bool SupportsDialogue => false;
 
     /// <summary>Runs one command through the user's login shell, without a terminal.</summary>

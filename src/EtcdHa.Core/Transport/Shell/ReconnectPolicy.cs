@@ -8,7 +8,7 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <param name="Delays">The delay before each retry; empty for a single attempt.</param>
 internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
 {
-    /// <summary>Three attempts, with 0.5 s and 2 s between them.</summary>
+    /// <summary>The default policy for a dropped SSH connection: retry after 0.5 s, and once more after 2 s.</summary>
     public static ReconnectPolicy Default { get; } = new([TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(2)]);
 
     public static ReconnectPolicy Never { get; } = new([]);
@@ -34,8 +34,8 @@ internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
         }
     }
 
-    // Checks whether an SSH error should be retried. An unreachable host is not retried on the first attempt. It is retried on later
-    // attempts, which happen only after a connection has dropped.
+    // Checks whether an SSH error means that the connection dropped, in which case the operation is retried. An unreachable host counts
+    // only while reconnecting after a drop. A host that is unreachable from the start is not retried.
     private static bool IsDrop(EtcdSshException error, int number) => error.Id is EtcdError.SshConnectionLost or EtcdError.SshConnectFailed
         || (number > 1 && error.Id is EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout);
 }

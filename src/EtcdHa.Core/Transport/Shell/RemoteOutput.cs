@@ -12,7 +12,7 @@ internal sealed record RemoteOutput(string Host, string Step, int ExitCode, Read
     /// <summary>Standard output as text, decoded by <see cref="RemoteText.Decode"/>.</summary>
     public string Text => RemoteText.Decode(Output.Span);
 
-    /// <summary>Standard output as named lines, for parsing.</summary>
+    /// <summary>The script's standard output, parsed as lines of the form <c>name|value</c>.</summary>
     public RemoteAnswer Answer => new(Host, Text);
 
     public string ErrorText => RemoteText.Decode(ErrorOutput.Span);

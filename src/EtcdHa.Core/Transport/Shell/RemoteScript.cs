@@ -17,8 +17,8 @@ internal sealed record RemoteScript(string Step, string Text)
     public IReadOnlyList<ReadOnlyMemory<byte>> Inputs { get; init; } = [];
 
     /// <summary>
-    /// Whether a program in the script reads <see cref="Inputs"/> directly from file descriptor 3. Such a program could consume the next
-    /// script's data, so the remote shell is not reused for another script.
+    /// Whether a program in the script reads <see cref="Inputs"/> directly from file descriptor 3. If true, the remote shell is not reused
+    /// after this script, because the program could also read the input that is meant for the next script.
     /// </summary>
     public bool ReadsInputItself { get; init; }
 

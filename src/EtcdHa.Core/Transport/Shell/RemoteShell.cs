@@ -46,8 +46,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(script.Timeout);
 
-        // On cancellation or timeout, signal the remote script at once, without waiting for the SSH channel to close. Both actions must
-        // finish within the 2 seconds allowed for Ctrl+C.
+        // On cancellation or timeout, send the stop signal to the remote script while the SSH channel is still closing. Doing one after the
+        // other could exceed the 2 seconds within which a cmdlet must end after Ctrl+C.
         Lazy<Task> stop = new(
             () => StopAsync(markers, script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
         using CancellationTokenRegistration stopOnTimeout = timeout.Token.Register(() => _ = stop.Value);
@@ -102,12 +102,12 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     // the password.
     private bool SharesShells => transport.SupportsDialogue && !_sudo.SendsPassword && _lateShells < 2;
 
-    // Stopping a script that runs as root needs sudo, which sends the password again. Allow this only if sudo needs no password or has
-    // already accepted it, so that a wrong password is not sent twice.
+    // Whether the stop signal may be sent through sudo, which is necessary for a script that runs as root. False while the sudo password is
+    // unverified, so that a wrong password is not sent a second time.
     private bool CanStopAsRoot => !_sudo.SendsPassword || _sudo.IsVerified;
 
-    // Sends a stop signal to the scripts on the host, if the connection still works. This method waits only briefly, because Ctrl+C must
-    // return within 2 seconds. The request continues in the background, so the scripts are stopped even if sudo is slow to check the
+    // Sends a stop signal to the scripts on the host, if the connection still works. This method waits only briefly, because a cmdlet must
+    // end within 2 seconds of Ctrl+C. Sending continues in the background, so the scripts are stopped even if sudo is slow to check the
     // password.
     private async Task StopAsync(string[] markers, bool asRoot, string then)
     {

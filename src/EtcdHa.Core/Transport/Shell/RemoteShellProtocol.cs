@@ -15,15 +15,17 @@ internal static class RemoteShellProtocol
     /// </summary>
     public const int UnsupportedShell = 121;
 
-    /// <summary>The message that is printed if root, under sudo, cannot open the connection's input through /proc.</summary>
+    /// <summary>
+    /// The error message that the remote shell prints if, under sudo, it cannot open the SSH session's standard input through /proc.
+    /// </summary>
     public const string ProcInputUnavailable = "no input through /proc";
 
     /// <summary>The exit code if the login user is not root and sudo is disabled.</summary>
     public const int NotRoot = 123;
 
     /// <summary>
-    /// The end of the password prompt that sudo is told to print. The prompt is a complete line, so a repeated prompt is detected
-    /// immediately.
+    /// The last word of the custom password prompt that EtcdHa passes to sudo. The prompt ends with a newline, so that a second prompt
+    /// (after a wrong password) can be read immediately.
     /// </summary>
     public const string Prompt = " asks";
 
@@ -31,9 +33,9 @@ internal static class RemoteShellProtocol
     // unread.
     private const string ReadFrame = """'read -r frame && eval "$(printf %s "$frame" | base64 -d)"'""";
 
-    // The first command that root runs under sudo. It keeps private keys out of sudo's I/O log (sudoers(5), log_input and log_output) by
-    // not using sudo's streams. The shell that called sudo keeps its standard input, output and error open as descriptors 3, 4 and 5. This
-    // command opens those descriptors through /proc.
+    // The first command that root runs under sudo. sudo can log its standard streams (sudoers(5), log_input and log_output), which would
+    // expose private keys. This command therefore bypasses sudo's streams: it uses /proc to open the streams of the shell that called sudo,
+    // which that shell keeps open as descriptors 3, 4 and 5.
     private const string Enter =
         $$"""'[ -r "/proc/$2/fd/3" ] || { echo "{{ProcInputUnavailable}}" >&2; exit 1; }; """
         + """echo "$1 began"; exec sh -c "$0" "$1" <"/proc/$2/fd/3" >"/proc/$2/fd/4" 2>"/proc/$2/fd/5" 3<&- 4>&- 5>&-'""";
@@ -73,10 +75,10 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>
-    /// Returns a script that sends SIGTERM to the process groups of the marked scripts, and SIGKILL ten seconds later to any that remain. A
-    /// script that ignores SIGTERM is not killed: it is in a section that must not be interrupted, and exits by itself. This script is
-    /// needed because sshd does not deliver signals to root processes under sudo or, before OpenSSH 9.8, to a root login ("session
-    /// signalling requires privilege separation").
+    /// Returns a shell script that stops the remote scripts whose command line contains one of the markers. It sends SIGTERM to their
+    /// process groups, and SIGKILL ten seconds later. A script that ignores SIGTERM gets no SIGKILL, because it is in a critical section
+    /// and exits by itself. SSH signals cannot be used instead: sshd does not deliver them to root processes under sudo or, before OpenSSH
+    /// 9.8, to a root login ("session signalling requires privilege separation").
     /// </summary>
     /// <param name="wait">Whether to wait up to three seconds for the processes to clean up and exit.</param>
     public static string StopScript(IEnumerable<string> markers, bool wait = false) => HostProcesses.MarkedFunction(markers) + $$"""
@@ -111,7 +113,9 @@ internal static class RemoteShellProtocol
         return Lines([.. sudo, .. Parts(script, marker)]);
     }
 
-    /// <summary>Encodes a script for a <see cref="RootShell"/>, enclosed between two lines that hold the marker.</summary>
+    /// <summary>
+    /// Encodes a script as input for a <see cref="RootShell"/>. A line with the script's unique marker comes before and after the script.
+    /// </summary>
     /// <param name="isFirst">Whether this is the shell's first script. If so, the shell's read loop is sent first.</param>
     public static byte[] EncodeTurn(RemoteScript script, string marker, bool isFirst)
     {
@@ -129,7 +133,8 @@ internal static class RemoteShellProtocol
         return [Encoding.UTF8.GetBytes(Frame(marker, EncodedLength(text.Length) - 1)), text, .. script.Inputs];
     }
 
-    // Inputs may be private keys, so encode them directly into a single buffer, which the caller clears.
+    // A script's input data may contain private keys. Encode the data directly into one buffer, which the caller clears, so that no other
+    // copy stays in memory.
     private static byte[] Lines(ReadOnlyMemory<byte>[] parts)
     {
         byte[] lines = new byte[parts.Sum(part => EncodedLength(part.Length))];
@@ -143,8 +148,8 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>
-    /// Whether the output contains the line that is printed before the script starts. That line shows that sudo and the shell allowed the
-    /// script to run.
+    /// Returns whether a remote script has started, which means that sudo and the shell allowed it to run. The evidence is the start marker
+    /// in the script's output.
     /// </summary>
     public static bool HasStarted(ReadOnlySpan<byte> stream, string marker) => stream.IndexOf(Begin(marker)) >= 0;
 
@@ -244,7 +249,7 @@ internal static class RemoteShellProtocol
         exit 1
         """.ReplaceLineEndings("\n");
 
-    /// <summary>Returns the encoded size of an input in bytes, including the newline.</summary>
+    /// <summary>Returns the size, in bytes, of the base64 line that encodes data of the given length, including the newline.</summary>
     public static int EncodedLength(int length) => (length + 2) / 3 * 4 + 1;
 
     private static int WriteLine(ReadOnlySpan<byte> content, byte[] lines, int offset)

@@ -19,7 +19,8 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
     public bool SendsPassword => mode == EtcdSudoMode.Password || (mode == EtcdSudoMode.Auto && password is not null);
 
     /// <summary>
-    /// Whether the last root script started successfully. If so, the password is known to be correct and can also be used to stop a script.
+    /// Whether sudo succeeded the last time that a script was started as root. If so, the sudo password is known to be correct, and it can
+    /// safely be sent again to stop a running script.
     /// </summary>
     internal bool IsVerified
     {

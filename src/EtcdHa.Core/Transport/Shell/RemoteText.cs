@@ -48,7 +48,8 @@ internal static class RemoteText
                 .Where(c => char.GetUnicodeCategory(c) is not (UnicodeCategory.Control or UnicodeCategory.Format)),
         ]).Trim();
 
-    // Scripts separate fields by 0x1E and 0x1F, and some files begin with U+FEFF.
+    // Checks whether a character is a control or format character that must not reach the terminal. Newline and tab are allowed. So are
+    // 0x1E and 0x1F, which EtcdHa's scripts use as field separators, and the byte order mark U+FEFF.
     private static bool IsTerminalControl(char c)
         => c is not ('\n' or '\t' or '\x1e' or '\x1f' or '\uFEFF')
             && char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format;

@@ -4,8 +4,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// A root shell that runs several scripts in sequence, because starting a channel, a login shell and sudo takes longer than most scripts
-/// do. The shell ends one second after its last script, or when a script is stopped. The shell accepts scripts for at most five seconds.
+/// A root shell on a host that is reused for several scripts. Reuse saves time, because starting an SSH channel, a login shell and sudo
+/// takes longer than most scripts run. The shell exits after one idle second, or when a script is cancelled. It accepts new scripts only
+/// during its first five seconds.
 /// </summary>
 /// <param name="marker">The unique word that identifies the first script. The same word identifies the shell's process on the host.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The CancellationTokenSource has no timer or wait handle to dispose of.")]
@@ -26,8 +27,8 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     public string Marker => marker;
 
     /// <summary>
-    /// Whether this root shell was closed because the response to its first script was still incomplete after one second. This happens with
-    /// login shells that discard standard error, or that buffer output until the command exits.
+    /// Whether this reusable root shell was closed because the output of its first script had not fully arrived after one second. This
+    /// happens with login shells that discard standard error, or that buffer output until the command exits.
     /// </summary>
     public bool WasLate { get; private set; }
 

@@ -12,7 +12,7 @@ internal sealed class SshDialogue
     private Turn _turn = new([]);
     private bool _isEnded;
 
-    /// <summary>Creates a dialogue that sends the given input once, and then closes the command's input.</summary>
+    /// <summary>Creates an exchange that sends the given bytes to a remote command's standard input, and then closes that input.</summary>
     public static SshDialogue Of(ReadOnlyMemory<byte> input) => new() { _question = input, _isEnded = true };
 
     /// <summary>Writes the next request to the remote command's standard input. Discards the output of earlier requests.</summary>
@@ -34,7 +34,7 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>Closes the command's input after any pending input has been sent.</summary>
+    /// <summary>Closes the remote command's standard input after all pending data has been sent.</summary>
     public void End()
     {
         lock (_lock)
@@ -59,7 +59,8 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <returns>The number of bytes received on the output or error stream since the last request.</returns>
+    /// <summary>Stores bytes that the remote command wrote to its standard output or standard error.</summary>
+    /// <returns>The total number of bytes received on that stream since the last call of <see cref="Send"/>.</returns>
     public int Receive(ReadOnlySpan<byte> bytes, bool isError)
     {
         lock (_lock)
@@ -68,7 +69,9 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>Returns the output received since the last request, with the given exit status or signal.</summary>
+    /// <summary>
+    /// Returns the remote command's result: the given exit status or signal, and the output since the last call of <see cref="Send"/>.
+    /// </summary>
     public SshExecResult Result(int? exitStatus, string? exitSignal)
     {
         lock (_lock)

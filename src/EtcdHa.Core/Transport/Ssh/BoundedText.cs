@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Transport.Ssh;
 /// </summary>
 internal static class BoundedText
 {
-    /// <returns>The text; null if it has more than <paramref name="most"/> characters.</returns>
+    /// <summary>Reads all text from a reader. Returns null if the text is longer than <paramref name="most"/> characters.</summary>
     public static string? Read(TextReader reader, int most)
     {
         StringBuilder text = new();

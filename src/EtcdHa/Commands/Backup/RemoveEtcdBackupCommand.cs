@@ -41,16 +41,23 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int KeepLast { get; set; }
 
-    /// <summary>The number of hours for which to keep the newest backup. Hours without a backup do not count.</summary>
+    /// <summary>
+    /// The number of hourly backups to keep. The cmdlet keeps the newest backup of each hour, starting with the most recent hour. Hours
+    /// without a backup do not count.
+    /// </summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int KeepHourly { get; set; }
 
-    /// <summary>The number of days (UTC) for which to keep the newest backup. Days without a backup do not count.</summary>
+    /// <summary>
+    /// The number of daily backups to keep. The cmdlet keeps the newest backup of each day (UTC), starting with the most recent day. Days
+    /// without a backup do not count.
+    /// </summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int KeepDaily { get; set; }
 
     /// <summary>
-    /// The number of weeks (UTC, starting on Monday) for which to keep the newest backup. Weeks without a backup do not count.
+    /// The number of weekly backups to keep. The cmdlet keeps the newest backup of each week (Monday to Sunday, UTC), starting with the
+    /// most recent week. Weeks without a backup do not count.
     /// </summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int KeepWeekly { get; set; }

@@ -35,6 +35,9 @@ public abstract class SnapshotFileCommand : AsyncCmdlet
 
     private protected abstract string TargetOf(string path);
 
+    /// <summary>
+    /// Encrypts or decrypts the snapshot file at <paramref name="path"/>, and writes the result to <paramref name="target"/>.
+    /// </summary>
     /// <param name="progress">Receives the number of bytes processed so far.</param>
     private protected abstract Task WriteAsync(string path, string target, Action<long> progress, CancellationToken cancellationToken);
 

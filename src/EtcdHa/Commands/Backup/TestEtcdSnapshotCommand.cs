@@ -180,7 +180,8 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                 EtcdSnapshot snapshot = await compare(SnapshotVerifier.Read(path, cancellationToken));
                 if (boot is not null && snapshot.Integrity != EtcdSnapshotIntegrity.Invalid)
                 {
-                    // Return the other results for the file even if etcd does not start.
+                    // If the temporary etcd for -Boot does not start, report the error but still return the snapshot's integrity and hash
+                    // results.
                     await pipeline.AttemptAsync(path, async () => snapshot = snapshot with { Boot = await boot(snapshot) });
                 }
 
@@ -209,9 +210,10 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     {
         EtcdSnapshotHashCheck.Mismatch => "The members have different data at the snapshot's revision. The snapshot is from another "
             + "cluster, or a member is corrupt. Run Compare-EtcdData to check the members.",
-        EtcdSnapshotHashCheck.Compacted => "The members have compacted the snapshot's revision, so it cannot be compared. "
-            + "Backup-EtcdCluster makes this comparison when it creates a backup.",
-        EtcdSnapshotHashCheck.Unknown => "No member returned a hash for the snapshot's revision. Run Test-EtcdClusterHealth to check them.",
+        EtcdSnapshotHashCheck.Compacted => "The snapshot cannot be compared with the cluster, because the members have compacted the "
+            + "snapshot's revision. Backup-EtcdCluster makes this comparison when it creates a backup.",
+        EtcdSnapshotHashCheck.Unknown => "No member returned a hash for the snapshot's revision. "
+            + "Run Test-EtcdClusterHealth to check the members.",
         _ => null,
     };
 }

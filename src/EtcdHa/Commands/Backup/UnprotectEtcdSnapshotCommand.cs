@@ -21,7 +21,10 @@ public sealed class UnprotectEtcdSnapshotCommand : SnapshotFileCommand
 {
     private string _key = "";
 
-    /// <summary>The path of the private key, in PEM format, of one of the certificates that the file was encrypted for.</summary>
+    /// <summary>
+    /// The path of the private key that decrypts the snapshot, in PEM format. The key must belong to one of the certificates that the
+    /// snapshot was encrypted for.
+    /// </summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     public string KeyPath { get; set; } = "";
 

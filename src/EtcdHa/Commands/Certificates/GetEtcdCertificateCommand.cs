@@ -80,7 +80,7 @@ public sealed class GetEtcdCertificateCommand : SshCommand
 
     private protected override string? Effect => null;
 
-    // Without this check, a mistyped path would appear to be a folder without certificates.
+    // Require -StagingPath to exist. Otherwise, a mistyped path would be reported as a staging folder without certificates.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override async Task ProcessAsync(

@@ -24,7 +24,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdCertificateRequest))]
 public sealed class NewEtcdCertificateRequestCommand : MemberCommand
 {
-    /// <summary>Re-creates keys and requests that are invalid or do not match the topology.</summary>
+    /// <summary>Re-creates private keys and certificate signing requests that are invalid or do not match the topology.</summary>
     [Parameter]
     public SwitchParameter Reissue { get; set; }
 

@@ -61,7 +61,7 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the topology, or /etc/kubernetes/pki")]
     public string? CertificatesDirectory { get; set; }
 
-    /// <summary>Replaces a different etcd CA certificate on a host.</summary>
+    /// <summary>Overwrites the etcd CA certificate on a control plane host even if it differs from the CA in the staging folder.</summary>
     [Parameter]
     public SwitchParameter ReplaceCa { get; set; }
 

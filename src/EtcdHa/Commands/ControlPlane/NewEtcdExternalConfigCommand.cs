@@ -61,7 +61,7 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
     [Parameter]
     [ArgumentCompleter(typeof(KubeadmApiVersionCompleter))]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "the newest that the Kubernetes version supports")]
+    [PSDefaultValue(Help = "the newest kubeadm API version that the Kubernetes version supports")]
     public string? ApiVersion { get; set; }
 
     /// <summary>The path of the etcd CA certificate on the control plane host.</summary>

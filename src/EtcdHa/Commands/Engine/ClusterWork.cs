@@ -113,12 +113,16 @@ internal sealed class ClusterWork(
 
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
 
-    /// <summary>Creates a probe that queries the members with the caller's certificate, directly or through SSH.</summary>
+    /// <summary>
+    /// Creates a health probe that queries the members directly or through SSH. The client certificate is supplied by the code that uses
+    /// the probe.
+    /// </summary>
     public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
-    /// <summary>The context of an operation that changes hosts. The operation decides when the changes begin.</summary>
-    /// <param name="identity">The identity of this cmdlet execution, with its cluster already set.</param>
-    /// <param name="settings">The operation's timeouts and options. Its throttle limit is replaced by the cmdlet's.</param>
+    /// <summary>Creates the context (connections, settings and log) for an operation that is allowed to change hosts.</summary>
+    /// <param name="identity">Identifies this cmdlet execution in locks and journals. Its Cluster property must already be set.</param>
+    /// <param name="settings">The operation's timeouts and options. The cmdlet's -ThrottleLimit overrides the limit in these
+    /// settings.</param>
     public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings)
         => Context with { Run = RunOf(identity), Settings = settings with { ThrottleLimit = throttleLimit } };
 
@@ -140,7 +144,7 @@ internal sealed class ClusterWork(
         }
     }
 
-    /// <summary>Shows a plan for -WhatIf, or asks for its confirmation.</summary>
+    /// <summary>Asks the user to confirm a plan. With -WhatIf, only shows the plan.</summary>
     public Task<bool> ConfirmAsync(string plan) => pipeline.ShouldProcessAsync(plan, plan + "\nRun this plan?", activity);
 
     /// <summary>Returns the active alarms.</summary>

@@ -39,7 +39,7 @@ public sealed class GetEtcdRunJournalCommand : HostCommand
     private protected override string Activity => "Reading the journals";
     private protected override string? Effect => null;
 
-    // Read the workstation's journal once per cluster.
+    // This method runs once per member, but all members of a cluster share one staging folder. Read that folder's journal only once.
     private protected override void Prepare(MemberWork work)
     {
         lock (_folders)

@@ -1,6 +1,9 @@
 namespace EtcdHa.Commands;
 
-/// <summary>The two parameter sets of a cmdlet that takes a topology and one more positional argument.</summary>
+/// <summary>
+/// The names of the parameter sets for cmdlets that take a topology and a second positional argument. The topology is either the first
+/// argument or comes from the pipeline.
+/// </summary>
 internal static class ParameterSets
 {
     /// <summary>The topology is the first argument: <c>Backup-EtcdCluster ./etcd.yaml ./backups</c>. This must be the default set,

@@ -21,8 +21,8 @@ public abstract class StepCommand : ClusterCommand
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
     /// <summary>
-    /// Whether the cmdlet calls ShouldProcess for its whole plan. If false, the cmdlet asks for confirmation only before it stops or
-    /// restarts a running etcd.
+    /// Whether the cmdlet asks for one confirmation (ShouldProcess) of its whole plan. If false, the cmdlet asks for confirmation only
+    /// before it stops or restarts a running etcd.
     /// </summary>
     private protected virtual bool ConfirmsPlan => true;
 

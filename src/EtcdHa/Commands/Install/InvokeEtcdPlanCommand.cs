@@ -67,7 +67,10 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
-    /// <summary>Runs the plan even if the cluster loses its quorum. The cmdlet first waits for temporary problems to clear.</summary>
+    /// <summary>
+    /// Runs the plan even if doing so makes the cluster lose its quorum. The cmdlet still waits first, in case an unhealthy member
+    /// recovers.
+    /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 

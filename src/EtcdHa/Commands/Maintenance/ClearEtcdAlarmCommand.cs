@@ -29,7 +29,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
 {
-    /// <summary>Compacts and defragments the databases before the alarm is cleared.</summary>
+    /// <summary>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</summary>
     [Parameter]
     public SwitchParameter Recover { get; set; }
 

@@ -22,7 +22,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdDataComparison))]
 public sealed class CompareEtcdDataCommand : ClusterCommand
 {
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always compares all members.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Comparing the data";

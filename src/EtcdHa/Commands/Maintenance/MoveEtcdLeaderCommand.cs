@@ -26,7 +26,7 @@ public sealed class MoveEtcdLeaderCommand : ClusterCommand
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string? To { get; set; }
 
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Transferring the leadership";

@@ -32,15 +32,15 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
     [Parameter(Mandatory = true, Position = 0), Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
-    /// <summary>Skips writing the JSON schema next to the file.</summary>
+    /// <summary>Skips writing the JSON schema, etcd-topology.schema.json, next to the topology file.</summary>
     [Parameter]
     public SwitchParameter NoSchema { get; set; }
 
-    /// <summary>Updates the file even if it already exists and describes a different topology.</summary>
+    /// <summary>Updates an existing topology file even if the file describes a different topology.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>Returns the file that was written.</summary>
+    /// <summary>Returns the topology file that was written.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
@@ -58,8 +58,8 @@ public sealed class ExportEtcdTopologyCommand : PSCmdlet
             if (TopologySecrets.AreIn(Topology))
             {
                 WriteWarning(
-                    $"{file}: passwords and passphrases of SSH targets are not written; give them again with -Credential, -SudoPassword "
-                        + "or -KeyPassphrase.");
+                    $"{file}: SSH passwords and passphrases are not saved in a topology file. Pass them to later commands with "
+                    + "-Credential, -SudoPassword or -KeyPassphrase.");
             }
 
             TopologyStore.Export(Topology, file, withSchema: !NoSchema, Force);

@@ -132,8 +132,10 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = KubeletOptions.DefaultDropInPath)]
     public string? DropInPath { get; set; }
 
-    /// <summary>The KubeletConfiguration file on the hosts. The kubeadm guide uses
-    /// /etc/systemd/system/kubelet.service.d/kubelet.conf.</summary>
+    /// <summary>
+    /// The path of the KubeletConfiguration file on the hosts. To follow the kubeadm HA etcd guide exactly, specify
+    /// /etc/systemd/system/kubelet.service.d/kubelet.conf.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = KubeletOptions.DefaultConfigPath)]
     public string? ConfigPath { get; set; }
 
@@ -192,7 +194,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter(ParameterSetName = WithToken), ValidateNotNullOrEmpty, PSDefaultValue(Help = "generated for each build")]
     public string? InitialClusterToken { get; set; }
 
-    /// <summary>Omits initial-cluster-token, to match the kubeadm guide exactly. etcd then uses the fixed token etcd-cluster.</summary>
+    /// <summary>Omits initial-cluster-token, as the kubeadm HA etcd guide does. etcd then uses its default token, etcd-cluster.</summary>
     [Parameter(Mandatory = true, ParameterSetName = WithoutToken)]
     public SwitchParameter NoInitialClusterToken { get; set; }
 

@@ -9,6 +9,6 @@ internal enum StagingUse
     /// <summary>The cmdlet reads or writes the staging folder, so that folder must not be shared with another cluster.</summary>
     Needed,
 
-    /// <summary>The cmdlet does not check that the staging folder belongs to the cluster.</summary>
+    /// <summary>The cmdlet accepts any staging folder, without checking which cluster the folder belongs to.</summary>
     None,
 }

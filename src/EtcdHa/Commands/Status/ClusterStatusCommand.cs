@@ -25,9 +25,9 @@ public abstract class ClusterStatusCommand : SshCommand
     public string[] BackupPath { get; set; } = [];
 
     /// <summary>
-    /// Connects to the members through SSH. Unless this switch or throughSsh in the topology is set, the cmdlet does not log in to the
-    /// hosts. If the staging folder has no client certificate, the certificate on a member's host is used. For an encrypted key, use
-    /// -KeyPassphrase, because the time at a passphrase prompt counts toward the timeout.
+    /// Connects to the members through SSH. The cmdlet logs in to the hosts only if this switch or the topology's throughSsh is set. If the
+    /// staging folder has no client certificate, the certificate on a member's host is used. If your SSH key is encrypted, pass
+    /// -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.
     /// </summary>
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }

@@ -82,7 +82,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
     public string[] BackupPath { get; set; } = [];
 
-    /// <summary>Skips writing the schema next to the JSON file.</summary>
+    /// <summary>Does not write the JSON schema file, which is otherwise saved next to a JSON report.</summary>
     [Parameter]
     public SwitchParameter NoSchema { get; set; }
 
@@ -115,7 +115,7 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfRun), ValidateNotNull]
     public EtcdOperation? Run { get; set; }
 
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Inspecting hosts";

@@ -34,7 +34,8 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
         ClusterView view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
         if (view.Hosts.Count < cluster.Topology.Members.Count)
         {
-            // Some hosts have not responded yet, so query the cluster once more. An SSH login can take longer than the first query waits.
+            // Some hosts have not responded yet, so query the cluster once more. The first query may have given up on a host whose SSH
+            // login was still in progress.
             view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
         }
 

@@ -181,8 +181,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         { StagingPath = work.StagingPath };
     }
 
-    // Saves the cluster ID of a newly installed cluster in its topology. This cmdlet saves the ID because the health check is the last step
-    // of an installation, and the first step that sees the new cluster healthy.
+    // Saves the cluster ID of a newly installed cluster in its topology. The health check does this because it is the last step of an
+    // installation, and no earlier step has seen the new cluster healthy.
     private void RecordFirstBuilds(IEnumerable<EtcdEndpointHealth> rows, IPipeline pipeline)
     {
         foreach (IGrouping<(EtcdTopology?, string?), EtcdEndpointHealth> cluster in rows.GroupBy(row => (row.Topology, row.StagingPath)))
@@ -203,14 +203,15 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
     }
 
-    // In -From, a member's name stands for that member's host.
+    // Returns the SSH target that -From specifies. If -From is a member's name, returns the SSH target of that member's host.
     private EtcdSshTarget? FromOf(EtcdTopology topology)
         => topology.Members.FirstOrDefault(m => m.Name == From?.HostName) is { } member
             ? member.SshTarget ?? new EtcdSshTarget(member.Address, From!.Port, From.UserName)
             : From;
 
-    // Adds a warning to each health result whose cluster ID differs from the ID computed from the topology. No warnings are added if the
-    // topology's initial-cluster-token was generated and no staging folder is used, because the cluster's real token is then unknown.
+    // Adds a warning to each health result whose cluster ID differs from the ID computed from the topology. That computation needs the
+    // cluster's real initial-cluster-token. A generated token is stored in the staging folder, so without a staging folder no warnings are
+    // added for such a topology.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows

@@ -168,7 +168,7 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "~/.ssh/config")]
     public string? ConfigFile { get; set; }
 
-    /// <summary>Refuses settings that contradict each other.</summary>
+    /// <summary>Rejects combinations of SSH parameters that contradict each other.</summary>
     protected override void BeginProcessing()
     {
         bool contradiction = HostKeyFingerprint is null
@@ -186,7 +186,7 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
         : ConfigFile.Equals("none", StringComparison.OrdinalIgnoreCase) ? "none"
         : FilePaths.New(this, ConfigFile);
 
-    /// <summary>Writes one target for each host name.</summary>
+    /// <summary>Writes one SSH target object to the pipeline for each host name.</summary>
     protected override void ProcessRecord()
     {
         foreach (string hostName in HostName)

@@ -59,8 +59,8 @@ public abstract class SshCommand : MemberCommand
     }
 
     /// <summary>
-    /// Describes the change that the cmdlet makes to the selected members' hosts; null if it changes nothing. If a change is returned,
-    /// <see cref="Core.Engine.ClusterGuard"/> checks it before the cmdlet starts its work.
+    /// Describes the change that the cmdlet makes to the selected members' hosts; null if it changes nothing. If this method returns a
+    /// change, <see cref="Core.Engine.ClusterGuard"/> checks it before the cmdlet starts its work.
     /// </summary>
     private protected virtual ChangeRequest? ChangeOf(IReadOnlyList<EtcdMember> members) => null;
 

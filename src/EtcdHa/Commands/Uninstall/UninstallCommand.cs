@@ -18,7 +18,7 @@ public abstract class UninstallCommand : ProcedureCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    // The staging folder is optional, because uninstalling copies nothing to the hosts. It only renames files there.
+    // The staging folder is optional, because uninstalling only renames files on the hosts and copies nothing to them.
     private protected sealed override StagingUse Staging => StagingUse.IfPresent;
 
     private protected sealed override OperationSettings Limits => new()

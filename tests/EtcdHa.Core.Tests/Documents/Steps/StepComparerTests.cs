@@ -74,7 +74,7 @@ public sealed class StepComparerTests
 
     [Fact]
     public void A_unit_is_restarted_when_its_file_was_placed_after_it_started_as_after_an_interrupted_run()
-        => Assert.Equal("configuration is newer than the running process", Compare(Kubelet, Running, configModifiedAt: 1001).Reason);
+        => Assert.Equal("the unit's configuration is newer than the running process", Compare(Kubelet, Running, configModifiedAt: 1001).Reason);
 
     [Fact]
     public void A_unit_is_restarted_when_it_runs_without_the_drop_in()

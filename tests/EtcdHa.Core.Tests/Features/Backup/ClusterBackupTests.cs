@@ -256,7 +256,7 @@ public sealed class ClusterBackupTests : IDisposable
         Assert.Equal([own, own], (await BringAsync(cluster, 2)).Select(b => b.ClusterId));
         Assert.Empty(_warnings);
         Assert.Equal([own, own, "c"], (await BringAsync(cluster, 3)).Select(b => b.ClusterId));
-        Assert.Contains("another cluster, c", Assert.Single(_warnings), StringComparison.Ordinal);
+        Assert.Contains("another cluster, with ID c", Assert.Single(_warnings), StringComparison.Ordinal);
     }
 
     [Fact]

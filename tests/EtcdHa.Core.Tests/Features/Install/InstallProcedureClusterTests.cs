@@ -162,7 +162,7 @@ public sealed class InstallProcedureClusterTests
 
         Assert.Empty(_placed);
         Assert.Equal(
-            "not started: 1 of 3 members are ready, and a new cluster needs 2",
+            "etcd was not started: 1 of 3 members are ready, and a new cluster needs 2",
             run.Steps.First(r => r.Step.Member?.Name == "infra0" && r.Step.Phase == EtcdPlanPhase.StaticPod).Error);
     }
 

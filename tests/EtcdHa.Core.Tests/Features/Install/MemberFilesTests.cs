@@ -100,7 +100,7 @@ public sealed class MemberFilesTests
 
         EtcdFileCheck row = (await CheckAsync(host)).Single(r => r.Path == Pki + "etcd/server.key");
 
-        Assert.Equal(["not compared: etcd/server.crt is missing or is not a certificate"], row.Findings);
+        Assert.Equal(["the private key was not checked: etcd/server.crt is missing or is not a certificate"], row.Findings);
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class MemberFilesTests
 
         Assert.Equal(5, rows.Count(r => !r.Passed));
         Assert.Equal(
-            ["not compared with etcd/server.crt: the host has no openssl, and this key is not in the staging folder"],
+            ["the private key was not checked against etcd/server.crt: the host has no openssl, and this key is not in the staging folder"],
             rows.Single(r => r.Path == Pki + "etcd/server.key").Findings);
         Assert.All(await CheckAsync(host), r => Assert.Empty(r.Findings));
     }
@@ -229,7 +229,7 @@ public sealed class MemberFilesTests
 
         EtcdFileCheck[] rows = [.. (await CheckAsync(host)).Where(r => !r.Passed)];
 
-        Assert.Equal(["content differs from the staging folder's", "mode 0700, expected 0755"], rows.SelectMany(r => r.Findings));
+        Assert.Equal(["the file differs from its copy in the staging folder", "mode 0700, expected 0755"], rows.SelectMany(r => r.Findings));
     }
 
     [Fact]

@@ -44,11 +44,11 @@ public sealed class ClockTests
     public void Fault08_One_host_ten_minutes_ahead_fails_alone()
     {
         IReadOnlyList<IReadOnlyList<CheckResult>> results = ClockCheck.Evaluate([At(0.1), At(600), At(-0.1)]);
-        Assert.Equal(["Passed: 0.00 s ahead of the median of 3 hosts, accurate to 0.05 s"], Lines(results[0]));
-        Assert.Equal("Error: 599.90 s ahead of the median of 3 hosts, accurate to 0.05 s", Line(results[1][0]));
+        Assert.Equal(["Passed: the clock is 0.00 s ahead of the median of 3 hosts, accurate to 0.05 s"], Lines(results[0]));
+        Assert.Equal("Error: the clock is 599.90 s ahead of the median of 3 hosts, accurate to 0.05 s", Line(results[1][0]));
         Assert.Equal(TimeSpan.FromSeconds(599.9), results[1][0].Value);
-        Assert.Equal("Warning: 600.00 s ahead of the workstation's clock, which sets the validity period of new certificates", Line(results[1][1]));
-        Assert.Equal(["Passed: 0.20 s behind the median of 3 hosts, accurate to 0.05 s"], Lines(results[2]));
+        Assert.Equal("Warning: the clock is 600.00 s ahead of the workstation's clock, which sets the start time of new certificates", Line(results[1][1]));
+        Assert.Equal(["Passed: the clock is 0.20 s behind the median of 3 hosts, accurate to 0.05 s"], Lines(results[2]));
     }
 
     [Theory]

@@ -11,8 +11,8 @@ public sealed class DiskCheckTests
     [Theory]
     [InlineData(Plenty, "Passed: /var/lib/etcd has 38.1 GiB and 500000 inodes free")]
     [InlineData("1500000|4096|500000|600000", "Warning: /var/lib/etcd has 5.7 GiB and 500000 inodes free; 6 GiB is recommended (three times etcd's quota, for the database, snapshots and defragmentation)")]
-    [InlineData("2048|4096|500000|600000", "Error: /var/lib/etcd has 8 MiB and 500000 inodes free; at least 128 MiB and 50 inodes are required")]
-    [InlineData("10000000|4096|7|600000", "Error: /var/lib/etcd has 38.1 GiB and 7 inodes free; at least 128 MiB and 50 inodes are required")]
+    [InlineData("2048|4096|500000|600000", "Error: /var/lib/etcd has 8 MiB and 500000 inodes free; at least 128 MiB of free space and 50 inodes are required")]
+    [InlineData("10000000|4096|7|600000", "Error: /var/lib/etcd has 38.1 GiB and 7 inodes free; at least 128 MiB of free space and 50 inodes are required")]
     [InlineData("10000000|4096|999|600000", "Warning: /var/lib/etcd has 38.1 GiB and 999 inodes free: low on inodes")]
     [InlineData("10000000|4096|0|0", "Passed: /var/lib/etcd has 38.1 GiB free")] // btrfs counts none
     [InlineData("?|?|?|?", "Warning: the host did not report the free space for /var/lib/etcd")]

@@ -98,7 +98,7 @@ public sealed class HostCheckTests
 
     [Theory]
     [InlineData("inotify|128|20|8192|90", false, "Passed: 128 instances and 8192 watches")]
-    [InlineData("inotify|128|124|8192|90", false, "Warning: fs.inotify.max_user_instances is 128, root already uses 124, and the kubelet needs 5 more")]
+    [InlineData("inotify|128|124|8192|90", false, "Warning: fs.inotify.max_user_instances is 128, root already uses 124 inotify instances, and the kubelet needs 5 more")]
     [InlineData("inotify|128|128|8192|90", true, "Passed: 128 instances and 8192 watches")]
     [InlineData("inotify|128|20|100|90", false, "Warning: fs.inotify.max_user_watches is only 100, but the kubelet and systemd need 90 watches each, one per cgroup")]
     [InlineData("", false, "Warning: the host did not report its inotify limits")]
@@ -108,7 +108,7 @@ public sealed class HostCheckTests
     public static TheoryData<string, bool, string, bool, string[]> Kubelets => new()
     {
         { "kubelet|v1.33.13", true, "loaded", true, ["Passed: running", "Passed: v1.33.13"] },
-        { "kubelet|v1.33.2", false, "loaded", false, ["Information: not running (activating, auto-restart), because it is not configured yet", "Passed: v1.33.2"] },
+        { "kubelet|v1.33.2", false, "loaded", false, ["Information: not running (activating, auto-restart), because the kubelet is not configured yet", "Passed: v1.33.2"] },
         { "kubelet|v1.33.2", false, "loaded", true, ["Error: not running (activating, auto-restart), although it is configured to run etcd", "Passed: v1.33.2"] },
         { "kubelet|v1.30.14", true, "loaded", true, ["Passed: running", "Warning: v1.30.14, but the topology specifies v1.33.13"] },
         { "kubelet|", true, "loaded", true, ["Passed: running", "Warning: the host did not report the kubelet's version"] },
@@ -147,8 +147,8 @@ public sealed class HostCheckTests
         "containerd-config|SystemdCgroup = true", null,
         "Passed: the container runtime uses the systemd cgroup driver, and the kubelet will use the same")]
     [InlineData("containerd-config|SystemdCgroup = true\nkubelet-driver|systemd", null, "Passed: the kubelet and the runtime both use systemd")]
-    [InlineData("containerd-config|SystemdCgroup = false\nkubelet-driver|systemd", null, "Error: the kubelet is configured for systemd, but Containerd uses cgroupfs")]
-    [InlineData("kubelet-driver|cgroupfs\nkubelet-driver|systemd", null, "Error: the kubelet is configured for systemd, but Containerd uses cgroupfs")]
+    [InlineData("containerd-config|SystemdCgroup = false\nkubelet-driver|systemd", null, "Error: the kubelet is configured for the systemd cgroup driver, but Containerd uses cgroupfs")]
+    [InlineData("kubelet-driver|cgroupfs\nkubelet-driver|systemd", null, "Error: the kubelet is configured for the systemd cgroup driver, but Containerd uses cgroupfs")]
     [InlineData("containerd-config|SystemdCgroup = true", "cgroupfs", "Error: the requested cgroup driver is cgroupfs, but Containerd (unix:///run/containerd/containerd.sock) uses systemd. Nothing was changed.")]
     public void Fault26_Cgroup_driver(string lines, string? requested, string expected)
     {

@@ -60,7 +60,7 @@ public sealed class HostPreflightTests : PreflightTest
 
     [Theory]
     [InlineData("size=2m", "/var/lib/etcd has 2 MiB")]
-    [InlineData("size=8g,nr_inodes=20", "/var/lib/etcd has 8 GiB and 19 inodes free; at least 128 MiB and 50 inodes are required")]
+    [InlineData("size=8g,nr_inodes=20", "/var/lib/etcd has 8 GiB and 19 inodes free; at least 128 MiB of free space and 50 inodes are required")]
     public async Task Fault04_A_full_disk_is_found_by_bytes_and_by_inodes(string options, string finding)
     {
         await using TestHost host = await TestHost.CreateAsync();

@@ -102,7 +102,7 @@ public sealed partial class ReportHtmlTests
     {
         string text = Spaces().Replace(Body(SampleReport.Nothing()).Value, " ");
 
-        Assert.Contains("Not checked", text, StringComparison.Ordinal);
+        Assert.Contains("were not checked", text, StringComparison.Ordinal);
         Assert.Contains("health was not checked: no client certificate", text, StringComparison.Ordinal);
         Assert.Contains("the host could not be inspected: no route", text, StringComparison.Ordinal);
         Assert.Contains("Certificates No certificates were found.", text, StringComparison.Ordinal);

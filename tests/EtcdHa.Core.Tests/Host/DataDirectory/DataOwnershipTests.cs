@@ -33,7 +33,7 @@ public sealed class DataOwnershipTests
         DataOwnership judgement = Judge(Cluster, 0, Found with { Metadata = WalBytes.Ids with { MemberId = 0xf4b8d9506752fd3 } });
         Assert.Equal(EtcdDataOwner.ThisCluster, judgement.Owner);
         Assert.Contains("member f4b8d9506752fd3 of cluster", judgement.Text, StringComparison.Ordinal);
-        Assert.EndsWith("but not the ID that infra0 got at bootstrap, a19ddf3ef9f38b65: the member was added later, or had a different peer URL", judgement.Text, StringComparison.Ordinal);
+        Assert.EndsWith("but the member ID is not the ID that infra0 got at bootstrap (a19ddf3ef9f38b65): the member was added later, or had a different peer URL", judgement.Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class KubeletInstallerTests
         Assert.Equal(EtcdChange.Unchanged, (await InstallAsync(host)).Status);
 
         File.SetLastWriteTimeUtc(host[KubeletOptions.DefaultConfigPath], DateTime.UtcNow.AddSeconds(10));
-        Assert.Equal("configuration is newer than the running process", (await InstallAsync(host)).Steps[^1].Reason);
+        Assert.Equal("the unit's configuration is newer than the running process", (await InstallAsync(host)).Steps[^1].Reason);
     }
 
     [Theory]

@@ -110,7 +110,7 @@ public sealed class HostLockTests
         Assert.Matches(
             $@"^{TestHost.HostName}: the host is locked by another EtcdHa command: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since 20..-..-.. ..:..:..Z\); last heartbeat 20..-..-.. ..:..:..Z\.",
             error.Message);
-        Assert.Matches(@"the lock on .* expires at 20..-..-.. ..:..:..Z, and running that command again resumes", error.RecommendedAction);
+        Assert.Matches(@"the lock on .* expires at 20..-..-.. ..:..:..Z; then run the interrupted command again to resume", error.RecommendedAction);
         Assert.Equal((First, EtcdRunState.Running), (error.Holder!.RunId, error.Holder.State));
         Assert.Equal(40, (error.Holder.ExpiresAt - error.Holder.LastHeartbeat)!.Value.TotalSeconds);
         Assert.False(File.Exists(host["/etc/b"]));
@@ -159,7 +159,7 @@ public sealed class HostLockTests
         await EventuallyAsync(() => PlaceAsync(second, "/etc/b", "2"));
 
         string warning = Assert.Single(_warnings);
-        Assert.Matches(@": an earlier run was interrupted, in the step 'restart the kubelet' that started at 2025-.*: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since .*\)\. This run cleans up", warning);
+        Assert.Matches(@": an earlier EtcdHa command was interrupted, in the step 'restart the kubelet' that started at 2025-.*: ada@ws1 \(process 4711, Copy-EtcdMemberFiles, since .*\)\. The current command removes", warning);
         Assert.Empty(host.StagingDirectories);
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(first, "/etc/c", "3"));
         Assert.Equal(("HostLockLost", Second), (error.ErrorId, error.Holder!.RunId));
@@ -317,7 +317,7 @@ public sealed class HostLockTests
 
         EtcdLockException error = await Assert.ThrowsAsync<EtcdLockException>(() => PlaceAsync(first, "/etc/b", "2"));
         Assert.Equal("HostLockLost", error.ErrorId);
-        Assert.Contains("the host was rebooted, or the lock was broken", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the host was rebooted, or someone removed the lock", error.Message, StringComparison.Ordinal);
 
         await using HostSession second = await host.OpenAsync(Second, log: Log);
         await PlaceAsync(second, "/etc/b", "2");
@@ -357,7 +357,7 @@ public sealed class HostLockTests
         Assert.Equal((EtcdRunState.Stopped, "wait"), (run.State, run.StepInFlight!.Action));
         await using HostSession second = await host.OpenAsync(Second, log: Log);
         await PlaceAsync(second, "/etc/a", "1");
-        Assert.Contains("an earlier run was stopped, in the step 'wait'", Assert.Single(_warnings), StringComparison.Ordinal);
+        Assert.Contains("an earlier EtcdHa command was stopped, in the step 'wait'", Assert.Single(_warnings), StringComparison.Ordinal);
         Assert.Single(await RunsAsync(host), r => r.State == EtcdRunState.Stopped);
     }
 

@@ -61,7 +61,7 @@ public sealed class VersionGateTests
 
         Assert.Equal("ExtraArgUnsupported", refusal.ErrorId);
         Assert.Contains($"etcd {etcd} ", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains($"--{flag}, a flag that etcd added in ", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"--{flag}, because this etcd version does not have the flag. It is a flag that etcd added in ", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(nearest, refusal.RecommendedAction, StringComparison.Ordinal);
         Assert.Equal(flag, refusal.Subject);
     }

@@ -28,7 +28,7 @@ public sealed class BootstrapIdsTests
         IReadOnlyList<string> texts = Explain(Cluster, Founded, "b820765565247b8f", Founded);
 
         Assert.Equal(("", ""), (texts[0], texts[2]));
-        Assert.StartsWith($"infra1 runs in cluster b820765565247b8f, but the other members run in the topology's cluster {Founded}. etcd logs \"cluster ID mismatch\". The member's /var/lib/etcd is left over", texts[1], StringComparison.Ordinal);
+        Assert.StartsWith($"infra1 runs in cluster b820765565247b8f, but the other members run in the topology's cluster {Founded}. etcd logs \"cluster ID mismatch\". The member's data directory /var/lib/etcd is left over", texts[1], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -102,7 +102,7 @@ public sealed class WhatIfTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal(processes, Hosts.Select(h => h.Processes()));
 
         string[] warnings = [.. Run("$topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false").RequireNoErrors().Warnings];
-        Assert.Contains(warnings, w => w.Contains("an earlier run was interrupted, in the step 'place files'", StringComparison.Ordinal) && w.Contains("ada@elsewhere", StringComparison.Ordinal));
+        Assert.Contains(warnings, w => w.Contains("an earlier EtcdHa command was interrupted, in the step 'place files'", StringComparison.Ordinal) && w.Contains("ada@elsewhere", StringComparison.Ordinal));
         Assert.Equal("what-if", Hosts[1].Root("ls /var/lib/etcdha/runs | grep what-if; [ ! -e /var/lib/etcdha/run ]"));
     }
 

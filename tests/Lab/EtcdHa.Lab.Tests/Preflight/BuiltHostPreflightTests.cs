@@ -32,7 +32,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
         using IDisposable flipped = Host.Plant("/usr/lib/etcdha-lab/era default containerd cgroupfs", "/usr/lib/etcdha-lab/era default");
         EtcdHostCheck error = Assert.Single(Check(), r => r.Severity == EtcdCheckSeverity.Error);
         Assert.Equal((Host.Name, EtcdHostCheckKind.CgroupDriver, "CgroupDriverMismatch"), (error.Member.Name, error.Check, error.ErrorId));
-        Assert.Equal("the kubelet is configured for systemd, but Containerd uses cgroupfs", error.Finding);
+        Assert.Equal("the kubelet is configured for the systemd cgroup driver, but Containerd uses cgroupfs", error.Finding);
     }
 
     [LabFact]

@@ -14,7 +14,7 @@ internal static class CertificatesSection
             return Section("certificates", "Certificates", Note("No certificates were found."));
         }
 
-        // Hosts that have the same CA share one row, so a second row shows at once that the CAs differ.
+        // Show one table row per distinct CA certificate. If the hosts have different CAs, the extra row makes that obvious.
         var cas = report.Certificates.Where(IsCa).GroupBy(c => c.Sha256).ToList();
         IEnumerable<Markup> shared =
             cas.Select(g => Certificate(g.First(), "on " + string.Join(", ", g.Select(c => c.Member)), report));

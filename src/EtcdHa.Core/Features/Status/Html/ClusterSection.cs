@@ -24,7 +24,7 @@ internal static class ClusterSection
                 ("Directories", Lines(
                     Markup.Of($"{Code(cluster.DataDirectory)} data"),
                     Markup.Of($"{Code(cluster.CertificatesDirectory)} certificates"))),
-                ("Certificates", Text($"{cluster.KeyAlgorithm}; leaf certificates are valid for {leaves}, the CA for {ca}")),
+                ("Certificates", Text($"{cluster.KeyAlgorithm}; leaf certificates are valid for {leaves}, and the CA is valid for {ca}")),
                 ("Startup timeout", Text(ReportText.Duration(cluster.HealthCheckTimeoutSeconds))),
                 ("Extra arguments", Several(cluster.ExtraArguments, report, member => member.ExtraArguments)),
                 ("Extra environment", Several(cluster.ExtraEnvironment, report, member => member.ExtraEnvironment))));

@@ -10,7 +10,7 @@ internal static class ControlPlaneSection
         "control-plane",
         "Control plane certificates",
         report.ControlPlane.Count == 0
-            ? Note("Not checked, because the topology lists no control plane hosts.")
+            ? Note("The control plane certificates were not checked, because the topology lists no control plane hosts.")
             : Table("control-plane", Heads, [.. report.ControlPlane.Select(Host)]));
 
     private static Markup Host(ReportControlPlaneHost host) => Group(

@@ -16,8 +16,8 @@ internal static class Elements
     public static Markup Table(string kind, IEnumerable<string> heads, params Markup[] bodies) => Of(
         $"<table class=\"{kind}\">\n<thead>{HeadRow(heads)}</thead>\n{Join(bodies)}</table>\n");
 
-    /// <summary>A table whose title and header are repeated on every printed page. The title row has only one cell, so a colgroup
-    /// defines the column widths.</summary>
+    /// <summary>Returns an HTML table whose title and header are repeated on every printed page. The title row has only one cell, so a
+    /// colgroup defines the column widths.</summary>
     public static Markup NamedTable(string kind, string name, IReadOnlyCollection<string> heads, Markup body) => Of($"""
         <table class="{kind}">
         <colgroup>{Join(heads.Select(_ => new Markup("<col/>")))}</colgroup>

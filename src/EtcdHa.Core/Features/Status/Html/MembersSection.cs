@@ -4,7 +4,7 @@ using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>The sections about the members: health, IDs and hosts.</summary>
+/// <summary>Writes the sections of the HTML report that show the members' health, IDs and hosts.</summary>
 internal static class MembersSection
 {
     private static readonly string[] HealthHeads =

@@ -37,7 +37,7 @@ internal sealed class SshConfig(SshConfigQuery query)
 {
     private readonly Dictionary<string, List<SshConfigValue>> _values = [];
 
-    /// <summary>Verbose messages about lines that were skipped because EtcdHa does not use their keyword.</summary>
+    /// <summary>Verbose messages about ssh_config lines that were skipped because EtcdHa does not use their keyword.</summary>
     public List<string> Notices { get; } = [];
 
     /// <summary>The real host name in lower case: <c>HostName</c> with <c>%h</c> expanded, or else the name that was looked up.</summary>
@@ -94,7 +94,8 @@ internal sealed class SshConfig(SshConfigQuery query)
     public string ExpandTokens(string text, SshConfigValue value, string userName, int port) =>
         ExpandTokens(text, value, token => HostToken(token, userName, port));
 
-    /// <param name="reason">The problem, as a sentence fragment for the error message.</param>
+    /// <summary>Creates the error for an invalid value in ssh_config.</summary>
+    /// <param name="reason">Why the value is invalid, as a sentence fragment for the error message.</param>
     public static EtcdSshConfigException Invalid(SshConfigValue value, string reason) =>
         new(EtcdError.SshConfigInvalid, value.Location, reason) { Subject = value.Location };
 
@@ -121,7 +122,7 @@ internal sealed class SshConfig(SshConfigQuery query)
 
             char name = ++i < text.Length ? text[i] : '\0';
             filled.Append(name == '%' ? "%"
-                : token(name) ?? throw Invalid(value, $"'{text}' has a token that is not supported; write %% for a percent sign"));
+                : token(name) ?? throw Invalid(value, $"'{text}' contains an unsupported % token; write %% for a literal percent sign"));
         }
 
         return filled.ToString();

@@ -19,8 +19,9 @@ internal sealed class SshConfigDefaults(SshConfig config)
     public int? Port => config.First("Port") is { } value ? int.Parse(value.Text, CultureInfo.InvariantCulture) : null;
 
     /// <summary>
-    /// The policy from StrictHostKeyChecking: accept-new maps to AcceptNew. yes, ask and no map to Strict, because EtcdHa never prompts and
-    /// never trusts a key unchecked.
+    /// The host key policy that corresponds to StrictHostKeyChecking in ssh_config. The value <c>accept-new</c> maps to AcceptNew. The
+    /// values <c>yes</c>, <c>ask</c> and <c>no</c> map to Strict, because EtcdHa never prompts for a host key and never skips its
+    /// verification.
     /// </summary>
     public EtcdHostKeyPolicy? HostKeyPolicy => StrictHostKeyChecking switch
     {
@@ -62,8 +63,9 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     private string? StrictHostKeyChecking => config.First("StrictHostKeyChecking")?.Text.ToLowerInvariant();
 
-    /// <param name="target">The host as the user named it, and the ssh_config file to read.</param>
-    /// <param name="areJumpHostsDecided">Whether the jump hosts are already set, so that ProxyJump and ProxyCommand are ignored.</param>
+    /// <summary>Reads the ssh_config settings that apply to one host.</summary>
+    /// <param name="target">The SSH target, which has the host name as the user wrote it and the path of the ssh_config file.</param>
+    /// <param name="areJumpHostsDecided">Whether the jump hosts are already set. If so, ProxyJump and ProxyCommand are ignored.</param>
     public static SshConfigDefaults Read(
         SshEnvironment environment, EtcdSshTarget target, string? userName, bool areJumpHostsDecided, Func<string, string> expand)
     {
@@ -102,8 +104,9 @@ internal sealed class SshConfigDefaults(SshConfig config)
     /// </summary>
     public void Complete(string userName, int port) => (_userName, _port) = (userName, port);
 
+    /// <summary>Returns the paths of the host key files that an ssh_config keyword lists.</summary>
     /// <param name="keyword">UserKnownHostsFile, GlobalKnownHostsFile or RevokedHostKeys.</param>
-    /// <returns>The paths; empty for <c>none</c>; null if the keyword is not set.</returns>
+    /// <returns>The paths; empty if the value is <c>none</c>; null if the keyword is not set.</returns>
     public IEnumerable<string>? HostKeyFiles(string keyword) =>
         config.First(keyword) is not { } value ? null
         : value.IsNone ? []
@@ -120,7 +123,8 @@ internal sealed class SshConfigDefaults(SshConfig config)
     private IEnumerable<string> Files(IReadOnlyList<SshConfigValue> values) =>
         values.Where(value => !value.IsNone).Select(value => File(value.Text, value)).Distinct();
 
-    // Rejects a relative path, because ssh would resolve it in the process's working directory, which is not PowerShell's location.
+    // Expands a file path from ssh_config. A relative path is rejected: ssh would resolve it against the process's working directory, which
+    // can differ from PowerShell's current location.
     private string File(string text, SshConfigValue value)
     {
         string path = config.ExpandPath(text, value, _userName, _port);

@@ -20,8 +20,9 @@ internal static class SshConfigMatch
             ? throw new FormatException("the keyword Host has an empty pattern")
             : new SshConfigBlock(SshPattern.MatchesAny(line.Arguments, host));
 
-    /// <param name="isFinalPass">Whether the files are being read a second time, with the host name known. <c>final</c> and
-    /// <c>canonical</c> match only in that pass.</param>
+    /// <summary>Evaluates a <c>Match</c> line of ssh_config.</summary>
+    /// <param name="isFinalPass">Whether this is the second pass over ssh_config, in which the final host name is known. The criteria
+    /// <c>final</c> and <c>canonical</c> match only in the second pass.</param>
     /// <param name="place">The <c>file:line</c> of the Match line.</param>
     /// <param name="config">The settings from the preceding lines.</param>
     /// <exception cref="FormatException">A criterion is unknown or lacks its argument.</exception>

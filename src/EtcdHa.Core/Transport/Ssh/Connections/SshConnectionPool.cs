@@ -16,7 +16,8 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
     private readonly object _lock = new();
     private readonly List<Shared> _connections = [];
 
-    // This source is never disposed of: it has no timer or wait handle, and abandoned connection attempts may still read its token.
+    // This CancellationTokenSource is never disposed of, because abandoned connection attempts may still read its token. Nothing leaks,
+    // because it has no timer or wait handle.
     private readonly CancellationTokenSource _closing = new();
 
     public bool IsConnected(ResolvedSshTarget target)
@@ -32,7 +33,8 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
     /// hosts.</param>
     public ISshConnector CreateConnector(Func<ISshConnector, ISshConnector> opener) => new Connector(this, opener);
 
-    // Disposing of the result returns the connection to the pool. Cancellation ends only the wait; the attempt continues for later callers.
+    // Returns a pooled SSH connection to the target. Disposing of the connection returns it to the pool. Cancellation stops only this
+    // caller's wait; the connection attempt continues for later callers.
     private async Task<ISshTransport> ConnectAsync(ISshConnector connector, ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         while (true)
@@ -52,7 +54,7 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
                 throw;
             }
 
-            // The connection broke while it was idle.
+            // The pooled SSH connection broke while it was idle. Retire it, so that the next pass of the loop opens a new one.
             Return(connection, retire: true);
         }
     }

@@ -5,13 +5,14 @@ using Renci.SshNet.Security;
 
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
-/// <summary>Lets a host present a certificate for its key.</summary>
+/// <summary>Enables SSH host certificates on a connection, so that a host can present a certificate instead of a plain host key.</summary>
 internal static class HostCertificateOffer
 {
     /// <summary>
-    /// Adds a certificate algorithm for every offered host key type, ahead of the plain key algorithms. SSH.NET verifies the host's
-    /// signature of the key exchange, the CA's signature, and the certificate's dates. As in OpenSSH, a rejected certificate is treated as
-    /// its plain key, and the host must still show that it holds the private key.
+    /// Makes an SSH connection prefer host certificates: for each host key algorithm, adds the matching certificate algorithm ahead of the
+    /// plain ones. SSH.NET verifies the host's signature of the key exchange, the CA's signature, and the certificate's dates. As in
+    /// OpenSSH, if a certificate is rejected, the plain key inside it is checked instead. The host must still prove that it holds the
+    /// private key.
     /// </summary>
     /// <param name="connection">The connection to be opened. Its plain host key algorithms must already be set.</param>
     /// <param name="counts">Evaluates a certificate before any signature is verified. Throws to reject the host.</param>

@@ -21,7 +21,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     public bool RequestsCertificate => knownHosts.HasCa(target.KnownHostsName);
 
     /// <summary>Checks an SSH host certificate, except for its signatures, which are verified later.</summary>
-    /// <returns>True if the certificate passes. False if the caller must check the plain key inside the certificate instead.</returns>
+    /// <returns>True if the certificate is acceptable. If false, the caller must check the plain host key inside the certificate
+    /// instead.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshHostKeyRevoked</c>.</exception>
     public bool IsAcceptable(SshCertificate certificate)
     {
@@ -29,8 +30,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         {
             if (_accepted is not null)
             {
-                // The host key was already accepted on this connection, so do not check the certificate again. As in OpenSSH, the
-                // connection continues even if the certificate has expired since.
+                // The host key was already accepted on this connection, so do not check the host certificate again. As in OpenSSH, an open
+                // connection continues even if the certificate has expired in the meantime.
                 return false;
             }
 
@@ -87,7 +88,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <summary>Rejects every key from now on, because the connection attempt has been abandoned.</summary>
+    /// <summary>Makes this verifier reject every host key from now on. Called when the SSH connection attempt is abandoned.</summary>
     public void Close()
     {
         lock (_lock)
@@ -100,7 +101,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     {
         if (_certificate is { Presented: { } certificate, Problem: null } && certificate.Key.Equals(key))
         {
-            // The key has a valid host certificate, whose signatures SSH.NET has verified, so no further check is needed.
+            // Accept the host key without a known_hosts entry of its own. The key has a valid host certificate, whose signatures SSH.NET
+            // has verified.
             return;
         }
 
@@ -120,7 +122,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
                 throw Invalid(bad, _certificate.Problem!);
             }
 
-            // As in OpenSSH, do not accept a new key if the host name has characters that cannot be written to known_hosts.
+            // As in OpenSSH, do not accept an unknown host key if the host name has characters that cannot be written to known_hosts.
             string file = target.KnownHostsFiles is [var first, ..] && target.KnownHostsName.IsRecordable ? first : throw Unknown(key);
             verdict = KnownHostsStore.Append(file, target.KnownHostsName, key, target.HashKnownHosts);
         }

@@ -49,12 +49,15 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    /// <returns>The host name, or its hash with a new salt.</returns>
+    /// <summary>
+    /// Returns the host field for a new known_hosts line: the plain host name, or the name hashed with a new random salt.
+    /// </summary>
     public static string HostField(KnownHostsName name, bool hashed) =>
         hashed ? Hash(name.Text, RandomNumberGenerator.GetBytes(HMACSHA1.HashSizeInBytes)) : name.Text;
 
+    /// <summary>Checks whether this known_hosts line applies to a host.</summary>
     /// <param name="name">The host name in known_hosts format: lower case, and <c>[host]:port</c> if the port is not 22.</param>
-    /// <returns>True if a pattern matches and no negated pattern matches, or if the hash matches the name.</returns>
+    /// <returns>True if one of the line's patterns matches and no negated pattern matches, or if the line's hashed name matches.</returns>
     public bool Matches(string name)
     {
         if (Hosts.StartsWith('|'))
@@ -85,9 +88,9 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    // Parses the key of a known_hosts line, which may be a certificate. On a @revoked line, a certificate stands for the plain key inside
-    // it. On any other line, a certificate never matches a plain key, so a host that presents a plain key is reported as having a changed
-    // key.
+    // Parses the key field of a known_hosts line. The field may hold a certificate instead of a plain key. A @revoked line with a
+    // certificate revokes the plain key inside that certificate. On other lines, the certificate is kept whole. It then matches no plain
+    // key, so a host that presents a plain key is reported as having a changed key.
     private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64) =>
         SshHostKey.FromText(type, base64) is { } key ? key
         : SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type

@@ -15,7 +15,7 @@ internal sealed record KnownHostsName(string Text, string? WithoutPort)
     // Characters that OpenSSH refuses to write into known_hosts (sshconnect.c, check_host_key), because they have a special meaning there.
     private static readonly SearchValues<char> Unrecordable = SearchValues.Create("@?*#[]|'\"\\, \t\r\n\0!");
 
-    /// <summary>Whether the name can be written to known_hosts and read back unchanged.</summary>
+    /// <summary>Whether the host name can be written to known_hosts and read back unchanged.</summary>
     public bool IsRecordable => !(WithoutPort ?? Text).AsSpan().ContainsAny(Unrecordable);
 
     public static KnownHostsName Of(string host, int port)

@@ -56,7 +56,8 @@ internal static class KnownHostsStore
             string hosts = KnownHostsEntry.HostField(name, hashed);
             if (stream.CanSeek)
             {
-                // Seek only if the file supports it. Some users set known_hosts to /dev/null, which is not seekable.
+                // Move to the end of the known_hosts file only if the file supports seeking. Some users set known_hosts to /dev/null, which
+                // is not seekable.
                 stream.Seek(0, SeekOrigin.End);
             }
 

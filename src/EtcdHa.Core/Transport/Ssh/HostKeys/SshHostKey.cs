@@ -20,7 +20,8 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
     /// <summary>The fingerprint as <c>ssh-keygen -lf</c> prints it: <c>SHA256:</c> followed by base64 without padding.</summary>
     public string Fingerprint => FingerprintPrefix + Convert.ToBase64String(SHA256.HashData(_blob)).TrimEnd('=');
 
-    /// <returns>The key; null if the blob does not begin with a key type name.</returns>
+    /// <summary>Parses a public host key in SSH wire format.</summary>
+    /// <returns>The key; null if the bytes do not begin with the name of a key type.</returns>
     public static SshHostKey? FromBlob(ReadOnlySpan<byte> blob) =>
         new SshWireReader(blob).TryReadText(out string type) && type.Length is > 0 and <= 64
             && !type.AsSpan().ContainsAnyExceptInRange('!', '~')
@@ -46,12 +47,14 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
         string digits = string.Concat(base64.Where(c => !IsWhiteSpace(c)));
         byte[] blob = new byte[digits.Length];
 
-        // Require an exact round trip: .NET ignores unused trailing bits in base64, but OpenSSH rejects them.
+        // Re-encode the bytes and require the same base64 text. .NET accepts base64 whose unused trailing bits are set, but OpenSSH rejects
+        // such a key.
         return Convert.TryFromBase64String(digits, blob, out int length) && Convert.ToBase64String(blob, 0, length) == digits
             ? blob[..length]
             : null;
     }
 
+    /// <summary>Validates and normalizes an SSH host key fingerprint.</summary>
     /// <param name="text">The user's input: <c>SHA256:</c> and 43 base64 characters, with optional padding.</param>
     /// <returns>The normalized fingerprint; null if the text is invalid. MD5 fingerprints are not accepted.</returns>
     public static string? NormalizeFingerprint(string? text)

@@ -14,7 +14,8 @@ internal static class SshKeyFormat
 
     private delegate bool Fields(ref SshWireReader reader);
 
-    // The sk- types are hardware token keys, which CAs may use but hosts do not. DSA was removed in OpenSSH 10.
+    // The supported SSH key types, each with the parser for its fields. Types that start with "sk-" are hardware token keys, which only SSH
+    // CAs use, not hosts. DSA is not listed, because OpenSSH 10 removed it.
     private static readonly Dictionary<string, Fields> Types = new(StringComparer.Ordinal)
     {
         ["ssh-ed25519"] = Ed25519,
@@ -27,14 +28,18 @@ internal static class SshKeyFormat
             (ref SshWireReader reader) => Ecdsa(ref reader, "nistp256", 32) && reader.TryReadString(out _),
     };
 
-    /// <returns>False if the type is unknown or a certificate type, a field is missing or invalid, or the blob has trailing data.</returns>
+    /// <summary>Checks whether the bytes are exactly one well-formed SSH public key.</summary>
+    /// <returns>False for an SSH certificate, an unknown key type, a missing or invalid field, or extra bytes after the key.</returns>
     public static bool IsPlainKey(ReadOnlySpan<byte> blob)
     {
         SshWireReader reader = new(blob);
         return reader.TryReadText(out string type) && ReadFields(ref reader, type) && reader.AtEnd;
     }
 
-    /// <summary>Reads the fields of a key. They follow the key type or, in a certificate, the nonce.</summary>
+    /// <summary>
+    /// Reads the type-specific fields of an SSH public key. The reader must be positioned after the key type or, in an SSH certificate,
+    /// after the nonce.
+    /// </summary>
     /// <returns>False if the type is unknown, or a field is missing or invalid.</returns>
     public static bool ReadFields(ref SshWireReader reader, string type) =>
         Types.TryGetValue(type, out Fields? read) && read(ref reader);
@@ -46,7 +51,8 @@ internal static class SshKeyFormat
         reader.TryReadString(out ReadOnlySpan<byte> exponent) && Bits(exponent) is > 0 and <= MaximumRsaBits
         && reader.TryReadString(out ReadOnlySpan<byte> modulus) && Bits(modulus) is >= MinimumRsaBits and <= MaximumRsaBits;
 
-    // The first byte 4 marks an uncompressed point, which is followed by both coordinates (RFC 5656, 3.1).
+    // Validates the fields of an ECDSA public key. Its curve point must be uncompressed: the byte 4, followed by the x and y coordinates
+    // (RFC 5656, 3.1).
     private static bool Ecdsa(ref SshWireReader reader, string curve, int coordinateLength) =>
         reader.TryReadText(out string name) && name == curve
         && reader.TryReadString(out ReadOnlySpan<byte> point) && point.Length == 1 + (2 * coordinateLength) && point[0] == 4;

@@ -94,7 +94,7 @@ internal sealed class LoopbackProxy : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException or OperationCanceledException)
         {
-            // Treat a connection error or a timeout like a wrong password: the client's socket is closed below.
+            // The proxy's client disconnected or timed out before it authenticated. Ignore the error, and close the client's socket below.
         }
 
         socket.Dispose();

@@ -134,7 +134,7 @@ internal sealed class SshDirectChannel : Stream
 
     public override void SetLength(long value) => throw new NotSupportedException();
 
-    /// <summary>Closes the channel, without waiting for the host.</summary>
+    /// <summary>Closes the SSH channel, without waiting for the host.</summary>
     protected override void Dispose(bool disposing)
     {
         base.Dispose(disposing);
@@ -164,7 +164,8 @@ internal sealed class SshDirectChannel : Stream
         }
     }
 
-    // The open confirmation may arrive after the caller has given up. In that case, close the channel immediately.
+    // Handles the host's confirmation that the SSH channel is open. If the caller has already stopped waiting for the confirmation, the
+    // channel is closed immediately.
     private void OnOpened(object? sender, MessageEventArgs<ChannelOpenConfirmationMessage> e)
     {
         if (e.Message.LocalChannelNumber != _number)
@@ -306,7 +307,8 @@ internal sealed class SshDirectChannel : Stream
         }
     }
 
-    // No message may follow the channel close message, because the host would end the whole connection.
+    // Sends a message on the SSH channel, unless the channel's close message was already sent. A message after the close message would make
+    // the host end the whole SSH connection.
     private void Send(Message message)
     {
         try

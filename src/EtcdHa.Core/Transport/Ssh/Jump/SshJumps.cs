@@ -8,14 +8,16 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
 /// <summary>
-/// Opens routes to hosts behind jump hosts. A jump host is connected like any other host, and all hosts behind it share that connection.
+/// Opens connections to hosts through SSH jump hosts. EtcdHa connects to a jump host like to any other host. All hosts behind the same jump
+/// host share that one connection.
 /// </summary>
 internal sealed class SshJumps(ISshConnector hops)
 {
     private const int MaximumPreBannerLength = 1024;
     private static readonly TimeSpan PreBannerTimeout = TimeSpan.FromSeconds(3);
 
-    /// <returns>The route, which the caller disposes of; null if the host has no jump host.</returns>
+    /// <summary>Opens a route to a host through its jump hosts.</summary>
+    /// <returns>The route, which the caller must dispose of; null if the host has no jump host.</returns>
     /// <exception cref="EtcdSshException">Connecting to the last jump host failed, or that jump host cannot reach the target.</exception>
     public async Task<SshRoute?> OpenAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {

@@ -28,7 +28,8 @@ internal sealed class SshFileSigner(SshIdentityFile file) : SshSigner
         file.CanSign ? file.Sign(data, algorithm) : throw new SshSignerException(candidate, null) { LockedFile = file.Path };
 }
 
-/// <param name="listed">The key or certificate as the agent lists it.</param>
+/// <summary>Signs an SSH login request with a key that ssh-agent holds.</summary>
+/// <param name="listed">The key or certificate as ssh-agent lists it.</param>
 internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, CancellationToken cancellationToken) : SshSigner
 {
     public override byte[] Sign(SshCandidate candidate, byte[] data, string algorithm)
@@ -46,8 +47,8 @@ internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, Cancella
 }
 
 /// <summary>
-/// Thrown when the host accepts a public key, but the private key cannot sign the login request. The next login attempt decrypts or skips
-/// that key.
+/// Thrown when the host accepts a public key, but the private key cannot sign the login request. The login is then retried, with that
+/// private key either decrypted or skipped.
 /// </summary>
 /// <param name="reason">The cause; null if the key only needs a passphrase.</param>
 internal sealed class SshSignerException(SshCandidate candidate, EtcdSshAuthenticationException? reason)

@@ -29,7 +29,7 @@ internal sealed class SshIdentityFile
 
     public bool CanSign => _key is not null;
 
-    /// <returns>The signature in wire format.</returns>
+    /// <summary>Signs the data with the private key, and returns the signature in SSH wire format.</summary>
     public byte[] Sign(byte[] data, string algorithm)
     {
         HostAlgorithm signer = _key!.HostKeyAlgorithms.First(candidate => candidate.Name == algorithm);

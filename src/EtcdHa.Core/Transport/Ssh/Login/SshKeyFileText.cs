@@ -56,7 +56,8 @@ internal static class SshKeyFileText
                 return null;
             }
 
-            // The fields are: cipher, key derivation function, its options, the number of keys, and the first public key.
+            // An OpenSSH private key file starts with these fields: cipher name, key derivation function (KDF), KDF options, number of
+            // keys, and the first public key. Skip to the public key.
             SshWireReader reader = new(bytes[OpenSshMagic.Length..]);
             return reader.TryReadString(out _) && reader.TryReadString(out _) && reader.TryReadString(out _)
                 && reader.TryReadUInt32(out uint count) && count == 1

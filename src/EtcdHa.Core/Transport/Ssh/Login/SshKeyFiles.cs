@@ -48,7 +48,10 @@ internal static class SshKeyFiles
         });
     }
 
-    /// <returns>The decrypted key, or a file with the problem <c>SshPassphraseIncorrect</c> if decryption fails.</returns>
+    /// <summary>
+    /// Decrypts a private key file with a passphrase. If decryption fails, the result's Problem property is the error
+    /// <c>SshPassphraseIncorrect</c>.
+    /// </summary>
     public static SshIdentityFile Decrypt(string path, SecureString passphrase) => Open(path, null, content =>
     {
         try
@@ -64,6 +67,7 @@ internal static class SshKeyFiles
         }
     });
 
+    /// <summary>Reads an OpenSSH certificate file.</summary>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileUnreadable</c>, <c>SshCertificateInvalid</c>.</exception>
     public static SshCertificate ReadCertificate(string path) =>
         SshKeyFileText.PublicKey(ReadContent(path, isPrivate: false)) is { } key
@@ -71,7 +75,8 @@ internal static class SshKeyFiles
             ? certificate
             : throw Error(EtcdError.SshCertificateInvalid, path);
 
-    // Zeroes the file content after use. A read error is returned as the file's Problem instead of being thrown.
+    // Reads a private key file, passes its bytes to the given parser, and then zeroes those bytes in memory. A read error is returned in
+    // the result's Problem property instead of being thrown.
     private static SshIdentityFile Open(string path, SshHostKey? named, Func<byte[], SshIdentityFile> read)
     {
         byte[] content = [];

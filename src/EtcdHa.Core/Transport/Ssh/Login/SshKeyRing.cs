@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// </summary>
 internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 {
-    // How often to prompt for a key's passphrase. This is the default of NumberOfPasswordPrompts in ssh_config(5).
+    // The maximum number of prompts for a private key's passphrase. It matches the default of NumberOfPasswordPrompts in ssh_config(5).
     private const int MaximumPrompts = 3;
 
     private readonly ConcurrentDictionary<(string Path, SecureString? Passphrase), Entry> _entries = new();

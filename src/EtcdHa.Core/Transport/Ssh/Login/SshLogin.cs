@@ -4,7 +4,8 @@ using Renci.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>The credentials of one login attempt, and a record of which were tried. Disposing of the login zeroes the password.</summary>
+/// <summary>Holds the keys and the password for one SSH login attempt, and tracks which of them were tried. Disposing of this object zeroes
+/// the password.</summary>
 internal sealed class SshLogin : IDisposable
 {
     // The number of login attempts for keys. sshd allows 6 by default (sshd_config(5), MaxAuthTries), and one is reserved for a password.
@@ -63,8 +64,9 @@ internal sealed class SshLogin : IDisposable
         _nothing?.Dispose();
     }
 
-    // Lists the keys to offer, each with a signature algorithm. RSA keys are offered with SHA-512 first, which every sshd since 7.2
-    // accepts. sshd counts each offer as a login attempt, so RSA with SHA-256 is added only if enough attempts remain.
+    // Lists the keys to offer for an SSH login, each with a signature algorithm. RSA keys are offered with SHA-512 first, which every sshd
+    // since 7.2 accepts. They are offered again with SHA-256 only if that stays within sshd's limit on login attempts, because each offer
+    // counts as an attempt.
     private static IEnumerable<SshLoginKey> Offers(IReadOnlyList<SshCandidate> candidates, bool allowWeak)
     {
         SshCandidate[] rsa = [.. candidates.Where(candidate => candidate.Key.Type == SshAlgorithms.RsaKey)];

@@ -28,5 +28,5 @@ internal sealed class SshLoginKey(SshCandidate candidate, string signature)
     public override byte[] Sign(byte[] data) => candidate.Signer.Sign(candidate, data, signature);
 
     public override bool VerifySignature(byte[] data, byte[] signature)
-        => throw new NotSupportedException("Only the host verifies login signatures.");
+        => throw new NotSupportedException("An SSH client does not verify login signatures; the SSH server does.");
 }

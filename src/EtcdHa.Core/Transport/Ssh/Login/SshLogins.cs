@@ -26,7 +26,8 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         {
             SshIdentityFile file = await ring.ReadAsync(path, target.KeyPassphrase, cancellationToken);
 
-            // Decrypt the key now if its public key is unknown, because the public key must be offered first.
+            // If the public key cannot be read without decrypting the private key file, decrypt the file now. An SSH login starts by
+            // offering the public key to the host.
             files.Add(file is { CanSign: false, Problem: null, PublicKey: null }
                 ? await ring.UnlockAsync(path, target.KeyPassphrase, cancellationToken)
                 : file);
@@ -84,7 +85,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         return certificates;
     }
 
-    // Query the agent only once, so that a hung or failing agent does not delay later attempts.
+    // List the ssh-agent's keys only once, so that a hung or failing ssh-agent does not delay every login attempt.
     private async Task QueryAgentAsync(CancellationToken cancellationToken)
     {
         if (_held is not null)
@@ -103,7 +104,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
             }
             catch (EtcdSshAuthenticationException e) when (path == SshEnvironment.WindowsAgent && e.InnerException is FileNotFoundException)
             {
-                // Windows ships with the ssh-agent service disabled.
+                // Do not report a missing ssh-agent as a problem on Windows, where the ssh-agent service is disabled by default.
                 log.Debug($"{target}: no agent is running at {path}");
             }
             catch (EtcdSshAuthenticationException e)

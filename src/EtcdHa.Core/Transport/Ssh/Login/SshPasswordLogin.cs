@@ -32,7 +32,10 @@ internal sealed partial class SshPasswordLogin : IDisposable
 
     public AuthenticationMethod[] Methods => [_password, _keyboard];
 
-    /// <summary>The authentication method that was used; null if the password has not been tried yet.</summary>
+    /// <summary>
+    /// The SSH authentication method ("password" or "keyboard-interactive") that the password was sent with; null if it has not been sent
+    /// yet.
+    /// </summary>
     public string? Used { get; private set; }
 
     public void Dispose()
@@ -43,7 +46,8 @@ internal sealed partial class SshPasswordLogin : IDisposable
         SecretText.Zero(_text);
     }
 
-    // The password is sent only once, and only to a single prompt that does not echo its input.
+    // Whether the password has already been sent in response to a prompt. It is sent only once, and only if the server shows a single
+    // prompt with hidden input.
     private bool _isAnswered;
 
     private void Answer(AuthenticationPromptEventArgs e)
@@ -64,8 +68,8 @@ internal sealed partial class SshPasswordLogin : IDisposable
     }
 
     /// <summary>
-    /// Whether a prompt requests the account password. sshd prompts in English. Sending the password as a one-time code would count as a
-    /// failed login.
+    /// Checks whether an SSH login prompt asks for the account password rather than another secret, such as a one-time code. Sending the
+    /// password to another prompt would count as a failed login. Matching English words is enough, because sshd prompts in English.
     /// </summary>
     internal static bool IsPasswordPrompt(string question)
         => question.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(question);

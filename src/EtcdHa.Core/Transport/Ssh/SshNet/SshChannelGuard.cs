@@ -40,9 +40,9 @@ internal sealed class SshChannelGuard : IDisposable
     /// <summary>Completes when the host has closed the channel.</summary>
     public Task ClosedByHost => _closedByHost.Task;
 
-    /// <summary>Sends something on the channel, unless the channel is closed.</summary>
-    /// <param name="send">The send action. It must not wait for the host, because the thread that receives the host's messages may be
-    /// waiting for this action.</param>
+    /// <summary>Runs an action that sends a message on the SSH channel. Does nothing if the channel is closed.</summary>
+    /// <param name="send">The action. It must not wait for a reply from the host. That could deadlock, because the thread that receives
+    /// replies may be waiting for this action.</param>
     public void Send(Action send)
     {
         lock (_sending)

@@ -16,9 +16,10 @@ internal static class SshErrors
     // sshd's disconnect message (auth.c, auth_maxtries_exceeded).
     private const string TooManyTries = "Too many authentication failures";
 
-    /// <param name="login">The credentials that were tried; null if no login was intended.</param>
-    /// <param name="connection">The attempt's connection info, which shows the offered algorithms and how far the handshake got.</param>
-    /// <param name="jumps">Used to read the reason why a host closed the connection.</param>
+    /// <summary>Converts an exception from a failed SSH connection attempt into an error for the operator.</summary>
+    /// <param name="login">The credentials that were tried; null if the connection was not meant to log in.</param>
+    /// <param name="connection">SSH.NET's connection info, which shows the offered algorithms and how far the handshake got.</param>
+    /// <param name="jumps">Used to connect again and read the reason why the host closed the connection.</param>
     public static async Task<Exception> ConnectingAsync(
         Exception cause, ResolvedSshTarget target, SshLogin? login, Exception? refusal, ConnectionInfo connection, SshJumps jumps,
         CancellationToken cancellationToken)
@@ -100,9 +101,8 @@ internal static class SshErrors
 
     private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, string subject, SshLogin? login)
     {
-        // Read the host's authentication methods from the parentheses in SSH.NET's error message. The parentheses contain either the
-        // methods that the host offers, or the method that was tried, as in "Permission denied (publickey)". The host offers a tried method
-        // too.
+        // Find out which authentication methods the host offers. SSH.NET's error message has them in parentheses, as in "Permission denied
+        // (publickey)". Sometimes the message names only the method that was tried, which is also a method that the host offers.
         int open = cause.Message.IndexOf('(', StringComparison.Ordinal);
         int close = cause.Message.LastIndexOf(')');
         string offered = Sanitize(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));

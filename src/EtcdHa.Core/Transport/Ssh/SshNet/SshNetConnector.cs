@@ -30,7 +30,7 @@ internal sealed class SshNetConnector : ISshConnector
         _log = log ?? SshConnectionLog.None;
     }
 
-    /// <summary>The clock for the timeout that applies when the SSH channel of a canceled command is closed.</summary>
+    /// <summary>The clock that measures how long to wait for the SSH channel of a canceled command to close.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <remarks>
@@ -59,8 +59,8 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // Decrypt or exclude the key that could not sign, then retry the login. The retries end, because each one deals with
-                // another key.
+                // A private key could not sign the login request. Decrypt that key or exclude it, then retry the login. This loop is
+                // finite, because each retry handles a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }

@@ -16,8 +16,8 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     /// <summary>The maximum number of concurrent commands. A host may allow fewer (sshd_config(5), MaxSessions, 10 by default).</summary>
     public const int MaximumCommands = 8;
 
-    // How often to retry a refused SSH session while no other command is running. A retry can succeed, because sshd may count a finished
-    // command's session for a short time after the result arrives.
+    // The maximum number of retries when sshd refuses a new session although no other command is running on the connection. A retry can
+    // succeed, because a session that has just finished may still count toward sshd's session limit for a moment.
     private const int MaximumRefusalsAlone = 8;
 
     // The first number for channels that EtcdHa opens itself. SSH.NET numbers its channels from 0, so a high number avoids collisions.

@@ -22,7 +22,8 @@ internal static class SecretText
         }
     }
 
-    /// <returns>A buffer that the caller zeroes.</returns>
+    /// <summary>Encodes a secret as UTF-8.</summary>
+    /// <returns>A new buffer, which the caller must overwrite with zeros after use.</returns>
     public static byte[] Utf8(SecureString secret) => Use(secret, Encoding.UTF8.GetBytes);
 
     /// <summary>Copies a secret to a string, for callers that need the text for longer than one call.</summary>

@@ -46,7 +46,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;
         SshConfigDefaults config = SshConfigDefaults.Read(environment, own, chosenUser, hops is not null, _paths.Expand);
 
-        // A fingerprint implies the Pinned policy, unless the target itself sets another policy.
+        // If the SSH target has a host key fingerprint but no host key policy, use the policy Pinned, which accepts only that key.
         EtcdHostKeyPolicy policy = own.HostKeyPolicy
             ?? (own.HostKeyFingerprint is not null ? EtcdHostKeyPolicy.Pinned
                 : shared.HostKeyPolicy ?? config.HostKeyPolicy ?? EtcdHostKeyPolicy.Strict);
