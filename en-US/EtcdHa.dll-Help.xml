@@ -505,6 +505,14 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_AddRemoveMember</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -992,6 +1000,10 @@
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -1041,7 +1053,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Recover</maml:name>
           <maml:description>
-            <maml:para>Compacts and defragments the databases before the alarm is cleared.</maml:para>
+            <maml:para>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -1184,7 +1196,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Recover</maml:name>
         <maml:description>
-          <maml:para>Compacts and defragments the databases before the alarm is cleared.</maml:para>
+          <maml:para>Frees space before the NoSpace alarm is cleared, by compacting and defragmenting the members' databases.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -1350,6 +1362,10 @@
       <maml:navigationLink>
         <maml:linkText>etcd maintenance</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -1803,6 +1819,14 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -2025,6 +2049,10 @@
       <maml:navigationLink>
         <maml:linkText>etcd maintenance</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -2503,6 +2531,10 @@
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -2574,7 +2606,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ReplaceCa</maml:name>
           <maml:description>
-            <maml:para>Replaces a different etcd CA certificate on a host.</maml:para>
+            <maml:para>Overwrites the etcd CA certificate on a control plane host even if it differs from the CA in the staging folder.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2718,7 +2750,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ReplaceCa</maml:name>
           <maml:description>
-            <maml:para>Replaces a different etcd CA certificate on a host.</maml:para>
+            <maml:para>Overwrites the etcd CA certificate on a control plane host even if it differs from the CA in the staging folder.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -2862,7 +2894,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ReplaceCa</maml:name>
         <maml:description>
-          <maml:para>Replaces a different etcd CA certificate on a host.</maml:para>
+          <maml:para>Overwrites the etcd CA certificate on a control plane host even if it differs from the CA in the staging folder.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -3012,6 +3044,10 @@
       <maml:navigationLink>
         <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -3385,6 +3421,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -3596,6 +3636,10 @@
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -3685,7 +3729,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NoSchema</maml:name>
           <maml:description>
-            <maml:para>Skips writing the schema next to the JSON file.</maml:para>
+            <maml:para>Does not write the JSON schema file, which is otherwise saved next to a JSON report.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3922,7 +3966,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NoSchema</maml:name>
           <maml:description>
-            <maml:para>Skips writing the schema next to the JSON file.</maml:para>
+            <maml:para>Does not write the JSON schema file, which is otherwise saved next to a JSON report.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4147,7 +4191,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NoSchema</maml:name>
           <maml:description>
-            <maml:para>Skips writing the schema next to the JSON file.</maml:para>
+            <maml:para>Does not write the JSON schema file, which is otherwise saved next to a JSON report.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4378,7 +4422,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>NoSchema</maml:name>
         <maml:description>
-          <maml:para>Skips writing the schema next to the JSON file.</maml:para>
+          <maml:para>Does not write the JSON schema file, which is otherwise saved next to a JSON report.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -4605,6 +4649,14 @@
       <maml:navigationLink>
         <maml:linkText>Monitoring etcd</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -4853,6 +4905,14 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -4910,7 +4970,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NoSchema</maml:name>
           <maml:description>
-            <maml:para>Skips writing the JSON schema next to the file.</maml:para>
+            <maml:para>Skips writing the JSON schema, etcd-topology.schema.json, next to the topology file.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4921,7 +4981,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
           <maml:description>
-            <maml:para>Updates the file even if it already exists and describes a different topology.</maml:para>
+            <maml:para>Updates an existing topology file even if the file describes a different topology.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4932,7 +4992,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>PassThru</maml:name>
           <maml:description>
-            <maml:para>Returns the file that was written.</maml:para>
+            <maml:para>Returns the topology file that was written.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4992,7 +5052,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>NoSchema</maml:name>
         <maml:description>
-          <maml:para>Skips writing the JSON schema next to the file.</maml:para>
+          <maml:para>Skips writing the JSON schema, etcd-topology.schema.json, next to the topology file.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -5004,7 +5064,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Updates the file even if it already exists and describes a different topology.</maml:para>
+          <maml:para>Updates an existing topology file even if the file describes a different topology.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -5016,7 +5076,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>PassThru</maml:name>
         <maml:description>
-          <maml:para>Returns the file that was written.</maml:para>
+          <maml:para>Returns the topology file that was written.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -5263,6 +5323,14 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -5478,6 +5546,10 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -5579,6 +5651,10 @@
       <maml:navigationLink>
         <maml:linkText>Backing up an etcd cluster</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -5803,6 +5879,10 @@
       <maml:navigationLink>
         <maml:linkText>Backing up an etcd cluster</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -6257,6 +6337,10 @@
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -6316,7 +6400,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Connects to the members through SSH. Unless this switch or throughSsh in the topology is set, the cmdlet does not log in to the hosts. If the staging folder has no client certificate, the certificate on a member's host is used. For an encrypted key, use -KeyPassphrase, because the time at a passphrase prompt counts toward the timeout.</maml:para>
+            <maml:para>Connects to the members through SSH. The cmdlet logs in to the hosts only if this switch or the topology's throughSsh is set. If the staging folder has no client certificate, the certificate on a member's host is used. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6426,7 +6510,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
         <maml:description>
-          <maml:para>Connects to the members through SSH. Unless this switch or throughSsh in the topology is set, the cmdlet does not log in to the hosts. If the staging folder has no client certificate, the certificate on a member's host is used. For an encrypted key, use -KeyPassphrase, because the time at a passphrase prompt counts toward the timeout.</maml:para>
+          <maml:para>Connects to the members through SSH. The cmdlet logs in to the hosts only if this switch or the topology's throughSsh is set. If the staging folder has no client certificate, the certificate on a member's host is used. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -6568,6 +6652,14 @@
       <maml:navigationLink>
         <maml:linkText>Monitoring etcd</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -7126,6 +7218,14 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -7599,6 +7699,10 @@
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -7838,6 +7942,10 @@
       <maml:navigationLink>
         <maml:linkText>etcd disaster recovery</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/recovery/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -8849,6 +8957,10 @@
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -9083,6 +9195,10 @@
       <maml:navigationLink>
         <maml:linkText>etcd transport security model</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/security/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RotateCa</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -9579,6 +9695,10 @@
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -9747,6 +9867,10 @@
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_TakeOverCluster</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -9867,6 +9991,10 @@
       <maml:navigationLink>
         <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -10444,6 +10572,10 @@
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -10765,6 +10897,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -11139,6 +11275,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -11569,6 +11709,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -11652,7 +11796,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Runs the plan even if the cluster loses its quorum. The cmdlet first waits for temporary problems to clear.</maml:para>
+            <maml:para>Runs the plan even if doing so makes the cluster lose its quorum. The cmdlet still waits first, in case an unhealthy member recovers.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11772,7 +11916,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Runs the plan even if the cluster loses its quorum. The cmdlet first waits for temporary problems to clear.</maml:para>
+          <maml:para>Runs the plan even if doing so makes the cluster lose its quorum. The cmdlet still waits first, in case an unhealthy member recovers.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11886,6 +12030,10 @@
       <maml:navigationLink>
         <maml:linkText>Set up a High Availability etcd Cluster with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -12160,6 +12308,14 @@
       <maml:navigationLink>
         <maml:linkText>Monitoring etcd</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -12448,6 +12604,10 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -12618,6 +12778,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -12663,7 +12827,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Reissue</maml:name>
           <maml:description>
-            <maml:para>Re-creates keys and requests that are invalid or do not match the topology.</maml:para>
+            <maml:para>Re-creates private keys and certificate signing requests that are invalid or do not match the topology.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -12735,7 +12899,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Reissue</maml:name>
         <maml:description>
-          <maml:para>Re-creates keys and requests that are invalid or do not match the topology.</maml:para>
+          <maml:para>Re-creates private keys and certificate signing requests that are invalid or do not match the topology.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -12829,6 +12993,10 @@
       <maml:navigationLink>
         <maml:linkText>Certificate Management with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -13056,6 +13224,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -13132,7 +13304,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest that the Kubernetes version supports</dev:defaultValue>
+          <dev:defaultValue>the newest kubeadm API version that the Kubernetes version supports</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaFile</maml:name>
@@ -13252,7 +13424,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest that the Kubernetes version supports</dev:defaultValue>
+          <dev:defaultValue>the newest kubeadm API version that the Kubernetes version supports</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CaFile</maml:name>
@@ -13372,7 +13544,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>the newest that the Kubernetes version supports</dev:defaultValue>
+        <dev:defaultValue>the newest kubeadm API version that the Kubernetes version supports</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CaFile</maml:name>
@@ -13491,6 +13663,10 @@
       <maml:navigationLink>
         <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -13723,6 +13899,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -14869,6 +15049,10 @@
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -15124,7 +15308,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ConfigPath</maml:name>
           <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The kubeadm guide uses /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
+            <maml:para>The path of the KubeletConfiguration file on the hosts. To follow the kubeadm HA etcd guide exactly, specify /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15379,7 +15563,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NoInitialClusterToken</maml:name>
           <maml:description>
-            <maml:para>Omits initial-cluster-token, to match the kubeadm guide exactly. etcd then uses the fixed token etcd-cluster.</maml:para>
+            <maml:para>Omits initial-cluster-token, as the kubeadm HA etcd guide does. etcd then uses its default token, etcd-cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -15599,7 +15783,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ConfigPath</maml:name>
           <maml:description>
-            <maml:para>The KubeletConfiguration file on the hosts. The kubeadm guide uses /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
+            <maml:para>The path of the KubeletConfiguration file on the hosts. To follow the kubeadm HA etcd guide exactly, specify /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15842,7 +16026,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>NoInitialClusterToken</maml:name>
         <maml:description>
-          <maml:para>Omits initial-cluster-token, to match the kubeadm guide exactly. etcd then uses the fixed token etcd-cluster.</maml:para>
+          <maml:para>Omits initial-cluster-token, as the kubeadm HA etcd guide does. etcd then uses its default token, etcd-cluster.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -16058,7 +16242,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ConfigPath</maml:name>
         <maml:description>
-          <maml:para>The KubeletConfiguration file on the hosts. The kubeadm guide uses /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
+          <maml:para>The path of the KubeletConfiguration file on the hosts. To follow the kubeadm HA etcd guide exactly, specify /etc/systemd/system/kubelet.service.d/kubelet.conf.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16865,6 +17049,10 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/maintenance/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DatabaseFullDefrag</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -17031,6 +17219,10 @@
       <maml:navigationLink>
         <maml:linkText>Backing up an etcd cluster</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -17379,6 +17571,10 @@
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -17438,7 +17634,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepHourly</maml:name>
           <maml:description>
-            <maml:para>The number of hours for which to keep the newest backup. Hours without a backup do not count.</maml:para>
+            <maml:para>The number of hourly backups to keep. The cmdlet keeps the newest backup of each hour, starting with the most recent hour. Hours without a backup do not count.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -17450,7 +17646,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepDaily</maml:name>
           <maml:description>
-            <maml:para>The number of days (UTC) for which to keep the newest backup. Days without a backup do not count.</maml:para>
+            <maml:para>The number of daily backups to keep. The cmdlet keeps the newest backup of each day (UTC), starting with the most recent day. Days without a backup do not count.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -17462,7 +17658,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepWeekly</maml:name>
           <maml:description>
-            <maml:para>The number of weeks (UTC, starting on Monday) for which to keep the newest backup. Weeks without a backup do not count.</maml:para>
+            <maml:para>The number of weekly backups to keep. The cmdlet keeps the newest backup of each week (Monday to Sunday, UTC), starting with the most recent week. Weeks without a backup do not count.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -17534,7 +17730,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeepHourly</maml:name>
         <maml:description>
-          <maml:para>The number of hours for which to keep the newest backup. Hours without a backup do not count.</maml:para>
+          <maml:para>The number of hourly backups to keep. The cmdlet keeps the newest backup of each hour, starting with the most recent hour. Hours without a backup do not count.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -17546,7 +17742,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeepDaily</maml:name>
         <maml:description>
-          <maml:para>The number of days (UTC) for which to keep the newest backup. Days without a backup do not count.</maml:para>
+          <maml:para>The number of daily backups to keep. The cmdlet keeps the newest backup of each day (UTC), starting with the most recent day. Days without a backup do not count.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -17558,7 +17754,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeepWeekly</maml:name>
         <maml:description>
-          <maml:para>The number of weeks (UTC, starting on Monday) for which to keep the newest backup. Weeks without a backup do not count.</maml:para>
+          <maml:para>The number of weekly backups to keep. The cmdlet keeps the newest backup of each week (Monday to Sunday, UTC), starting with the most recent week. Weeks without a backup do not count.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -17648,6 +17844,10 @@
       <maml:navigationLink>
         <maml:linkText>Backing up an etcd cluster</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -18019,6 +18219,14 @@
       <maml:navigationLink>
         <maml:linkText>etcd runtime reconfiguration</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_AddRemoveMember</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -18763,6 +18971,14 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_AddRemoveMember</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -19103,6 +19319,10 @@
       <maml:navigationLink>
         <maml:linkText>etcd failure modes</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -19922,6 +20142,10 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/recovery/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_DisasterRecovery</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -20489,6 +20713,14 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/runtime-configuration/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_ReplaceHost</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_AddRemoveMember</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -20798,6 +21030,10 @@
       <maml:navigationLink>
         <maml:linkText>etcd failure modes</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -21133,6 +21369,10 @@
       <maml:navigationLink>
         <maml:linkText>etcd failure modes</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -21816,6 +22056,14 @@
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/monitoring/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_CheckHealth</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UnattendedJobs</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -22219,6 +22467,10 @@
       <maml:navigationLink>
         <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -22749,6 +23001,10 @@
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/setup-ha-etcd-with-kubeadm/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -23117,6 +23373,10 @@
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa_StepByStep</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
@@ -23537,6 +23797,10 @@
       <maml:navigationLink>
         <maml:linkText>etcd failure modes</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/failures/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_HostMaintenance</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -23979,6 +24243,10 @@
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -24413,6 +24681,10 @@
       <maml:navigationLink>
         <maml:linkText>Upgrading etcd</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/upgrades/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UpgradeRollback</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -25416,7 +25688,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyPath</maml:name>
           <maml:description>
-            <maml:para>The path of the private key, in PEM format, of one of the certificates that the file was encrypted for.</maml:para>
+            <maml:para>The path of the private key that decrypts the snapshot, in PEM format. The key must belong to one of the certificates that the snapshot was encrypted for.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -25477,7 +25749,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeyPath</maml:name>
         <maml:description>
-          <maml:para>The path of the private key, in PEM format, of one of the certificates that the file was encrypted for.</maml:para>
+          <maml:para>The path of the private key that decrypts the snapshot, in PEM format. The key must belong to one of the certificates that the snapshot was encrypted for.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -25559,6 +25831,10 @@
       <maml:navigationLink>
         <maml:linkText>Backing up an etcd cluster</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -25821,6 +26097,10 @@
       <maml:navigationLink>
         <maml:linkText>Backing up an etcd cluster</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/#backing-up-an-etcd-cluster</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Backup</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -26263,6 +26543,10 @@
       <maml:navigationLink>
         <maml:linkText>Certificate Management with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/tasks/administer-cluster/kubeadm/kubeadm-certs/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RenewExpiredCertificates</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -26851,6 +27135,10 @@
       <maml:navigationLink>
         <maml:linkText>etcd transport security model</maml:linkText>
         <maml:uri>https://etcd.io/docs/v3.6/op-guide/security/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_RotateCa</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
@@ -27704,6 +27992,10 @@
         <maml:uri>https://etcd.io/docs/v3.6/upgrades/</maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_UpgradeRollback</maml:linkText>
+        <maml:uri></maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>
         <maml:uri></maml:uri>
       </maml:navigationLink>
@@ -28071,6 +28363,10 @@
       <maml:navigationLink>
         <maml:linkText>Creating Highly Available Clusters with kubeadm</maml:linkText>
         <maml:uri>https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability/</maml:uri>
+      </maml:navigationLink>
+      <maml:navigationLink>
+        <maml:linkText>about_EtcdHa_Install</maml:linkText>
+        <maml:uri></maml:uri>
       </maml:navigationLink>
       <maml:navigationLink>
         <maml:linkText>about_EtcdHa</maml:linkText>

@@ -72,7 +72,7 @@ public sealed class ClusterReporterTests
 
         Wording.Approve(Row(report, MemberSteps.ManifestPath).Findings);
         Wording.Approve(Row(report, DropIn).Findings);
-        Assert.False(Row(report, MemberSteps.KubeletUnit).Right);
+        Assert.False(Row(report, MemberSteps.KubeletUnit).Valid);
         Assert.Equal(3, report.Summary.PendingChanges);
         Assert.Equal(3, report.Plan!.Steps.Count);
         Wording.Approve(report.Summary.Findings.Where(f => f.Member == "infra0" && f.Text.Contains("(failed)", StringComparison.Ordinal)).Select(f => f.Text));
