@@ -226,7 +226,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 
         foreach (string alarm in view.Alarms)
         {
-            context.Events.Warning($"The alarm {alarm} is active. The backup contains the alarm, and so will a cluster restored from it.");
+            context.Events.Warning($"The etcd alarm {alarm} is active. A cluster restored from this backup will have it too.");
         }
 
         return able;

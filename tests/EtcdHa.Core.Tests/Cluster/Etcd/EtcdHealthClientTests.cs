@@ -171,7 +171,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
 
         EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Never).Guarded();
 
-        Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: it is not signed by the etcd CA \(its issuer is CN=etcd-ca\)$", row.Error);
+        Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: the certificate is not signed by the etcd CA \(its issuer is CN=etcd-ca\)$", row.Error);
         EtcdClusterException error = await Assert.ThrowsAsync<EtcdClusterException>(() => _client.ListMembersAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit));
         Assert.Contains("server refused the client certificate", error.Message, StringComparison.Ordinal);
     }
@@ -183,7 +183,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
 
         EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
 
-        Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: it expired on 2025-01-02T03:04:05Z$", row.Error);
+        Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: the certificate expired on 2025-01-02T03:04:05Z$", row.Error);
     }
 
     [Fact]
@@ -193,7 +193,7 @@ public sealed class EtcdHealthClientTests(EtcdHealthClientTests.SharedCluster sh
 
         EtcdEndpointHealth row = await _client.CheckAsync(_cluster.Endpoints[0], credentials, HangGuard.Limit);
 
-        Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: it is not for client authentication", row.Error);
+        Assert.Matches(@"^server refused the client certificate( \([a-z ]+\))?: the certificate is not for client authentication", row.Error);
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class CopyEtcdClientFilesTests : CommandTest
         IReadOnlyList<string> before = Folder.Tree();
         Assert.Empty(Run($"$topology | Copy-EtcdClientFiles {Hosts} -Member infra[12] -WhatIf").Output);
         Assert.Matches(@"\n +ubuntu@192\.0\.2\.10, \S*@192\.0\.2\.11:2222: ", Assert.Single(Session.Host.Lines));
-        Assert.All(Session.Host.Lines, line => Assert.Contains("the API server's client certificate of infra1", line, StringComparison.Ordinal));
+        Assert.All(Session.Host.Lines, line => Assert.Contains("infra1's apiserver-etcd-client certificate", line, StringComparison.Ordinal));
         Assert.Equal(before, Folder.Tree());
     }
 
