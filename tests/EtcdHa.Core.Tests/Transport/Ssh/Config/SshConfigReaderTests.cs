@@ -65,7 +65,7 @@ public sealed class SshConfigReaderTests
 
         Assert.Equal("SshConfigMatchUnsupported", error.ErrorId);
         Wording.Mentions(error.Message, $"{Main}:2 ", $"'{name}'");
-        Assert.Contains($"Port at {Main}:5", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "Port", $"{Main}:5");
     }
 
     [Fact]
