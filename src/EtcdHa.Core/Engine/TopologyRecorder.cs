@@ -73,7 +73,7 @@ internal static class TopologyRecorder
         }
         catch (EtcdHaException e)
         {
-            warn($"The topology file was not updated. {e.Message} Fix that, then run: {RefreshCommand.For(topology, stagingPath)}");
+            warn($"The topology file was not updated. {e.Message} Fix that, then run: {CommandText.Refresh(topology, stagingPath)}");
         }
     }
 }

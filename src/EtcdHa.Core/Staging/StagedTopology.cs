@@ -19,7 +19,7 @@ internal static class StagedTopology
         }
 
         topology = WithCaKeyHost(topology, staged);
-        string refresh = RefreshCommand.For(topology, stagingPath);
+        string refresh = CommandText.Refresh(topology, stagingPath);
         if (IsTokenPending(staged) || (staged.InitialClusterToken == topology.InitialClusterToken && !IsTokenPending(topology)))
         {
             return topology.ClusterId is null ? staged.ClusterId is null ? topology : topology with { ClusterId = staged.ClusterId }

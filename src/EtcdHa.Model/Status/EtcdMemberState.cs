@@ -7,7 +7,7 @@ public enum EtcdMemberState
     Unknown,
 
     /// <summary>The member votes and answers linearizable reads.</summary>
-    Serving,
+    Healthy,
 
     /// <summary>The join is incomplete: the member is a learner that is catching up or has not been promoted.</summary>
     CatchingUp,

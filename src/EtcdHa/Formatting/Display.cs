@@ -64,7 +64,7 @@ public static class Display
         EtcdCheckSeverity.Warning or EtcdPlanStepOutcome.Skipped or EtcdRunOutcome.Partial or EtcdRunOutcome.Stopped or EtcdRunState.Stopped
             or EtcdRunState.Interrupted or EtcdQuorumVerdict.Wait or EtcdServingState.Unknown or EtcdSshHostKeyStatus.Unknown
             or EtcdSshHostKeyStatus.Invalid or EtcdSnapshotIntegrity.NoChecksum or EtcdSnapshotHashCheck.Compacted
-            or EtcdSnapshotHashCheck.Unknown or > EtcdCertificateState.Ok or EtcdMemberState.Unknown or > EtcdMemberState.Serving
+            or EtcdSnapshotHashCheck.Unknown or > EtcdCertificateState.Ok or EtcdMemberState.Unknown or > EtcdMemberState.Healthy
             or EtcdDataState.Unknown or > EtcdBackupScheduleState.Ok or > EtcdClusterState.Ok => "Warning",
         _ => "",
     };

@@ -155,10 +155,10 @@ public sealed class ApprovedViewTests
             Certificate(12, EtcdCertificateSource.Host, "/etc/kubernetes/pki/etcd/server.crt", new EtcdCertificateFinding(EtcdCertificateState.Expiring, "ends 2026-12-30 17:00:00 UTC")),
             Certificate(364, EtcdCertificateSource.Staging, "/home/ada/etcd-staging/infra2/pki/etcd/server.crt"),
         ],
-        ["members.healthy"] = [.. Members.Select(m => new EtcdMemberStatus { Topology = Topology, Member = m, Name = m.Name, State = EtcdMemberState.Serving, Role = m == Members[0] ? EtcdMemberRole.Leader : EtcdMemberRole.Follower, Lag = 0, Version = "3.6.8" })],
+        ["members.healthy"] = [.. Members.Select(m => new EtcdMemberStatus { Topology = Topology, Member = m, Name = m.Name, State = EtcdMemberState.Healthy, Role = m == Members[0] ? EtcdMemberRole.Leader : EtcdMemberRole.Follower, Lag = 0, Version = "3.6.8" })],
         ["members.broken"] =
         [
-            new EtcdMemberStatus { Topology = Topology, Member = Members[0], Name = "infra0", MemberId = "b8e0209f10499c4e", State = EtcdMemberState.Serving, Role = EtcdMemberRole.Leader, Lag = 0, Version = "3.6.8", Container = EtcdContainerState.Running },
+            new EtcdMemberStatus { Topology = Topology, Member = Members[0], Name = "infra0", MemberId = "b8e0209f10499c4e", State = EtcdMemberState.Healthy, Role = EtcdMemberRole.Leader, Lag = 0, Version = "3.6.8", Container = EtcdContainerState.Running },
             new EtcdMemberStatus { Topology = Topology, Member = Members[2], Name = "infra2", MemberId = "b820765565247b8f", State = EtcdMemberState.Unknown, Role = EtcdMemberRole.Follower, Reason = Health[2].Error, Remedy = "Start the host, or make it reachable from this computer. If the host is gone permanently, run Repair-EtcdMember -Member infra2 -Address <new host>." },
         ],
         ["quorum.healthy"] = [Healthy.Quorum],

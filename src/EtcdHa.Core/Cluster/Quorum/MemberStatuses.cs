@@ -50,7 +50,7 @@ internal static class MemberStatuses
         if (member is not null && host is not null)
         {
             danger = NextStartRule.DataUnavailable(member.Name, view.Quorum.Topology, member, host);
-            bool works = state is EtcdMemberState.Serving or EtcdMemberState.CatchingUp;
+            bool works = state is EtcdMemberState.Healthy or EtcdMemberState.CatchingUp;
             state = danger is null || works ? state : EtcdMemberState.DataUnavailable;
             data = danger is null ? data : EtcdDataOwner.Unknown;
             danger ??= NextStartRule.ForceNewCluster(member.Name, view.Quorum.Topology, member, host);
@@ -100,7 +100,7 @@ internal static class MemberStatuses
         EtcdMember? member, EtcdQuorumMember? entry, HostEtcd? host, EtcdDataOwner? data, string log)
         => member is null ? EtcdMemberState.NotInTopology
             : entry is null ? (data == EtcdDataOwner.ThisCluster ? EtcdMemberState.Removed : EtcdMemberState.NotAdded)
-            : entry.ServingState == EtcdServingState.Serving ? EtcdMemberState.Serving
+            : entry.ServingState == EtcdServingState.Serving ? EtcdMemberState.Healthy
             : ClusterView.IsHealthy(entry) ? EtcdMemberState.CatchingUp
             : host is null ? EtcdMemberState.Unknown
             : HasNeverStarted(entry) ? (host.MayRun ? EtcdMemberState.JoinFailed : EtcdMemberState.NotStarted)
@@ -136,7 +136,7 @@ internal static class MemberStatuses
     private static string RemedyOf(
         EtcdMemberState state, string? name, EtcdQuorumMember? entry, HostEtcd? host, bool hasQuorum) => state switch
     {
-        EtcdMemberState.Serving => "",
+        EtcdMemberState.Healthy => "",
         EtcdMemberState.Unknown when host is null => "Start the host, or make it reachable from this computer. If the host is gone "
             + (hasQuorum ? $"permanently, run Repair-EtcdMember -Member {name} -Address <new host>."
                 : "permanently, run Get-EtcdRecoveryOption."),

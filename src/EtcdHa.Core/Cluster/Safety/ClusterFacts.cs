@@ -102,7 +102,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     });
 
     /// <summary>The command that updates the topology and the staging folder from the hosts.</summary>
-    public string Refresh => RefreshCommand.For(Topology, Staged.Path);
+    public string Refresh => CommandText.Refresh(Topology, Staged.Path);
 
     /// <summary>Returns the member list entry that has a member's peer URL; null if there is none.</summary>
     public EtcdClusterMember? EntryAt(EtcdMember member)

@@ -67,7 +67,7 @@ internal static class ClientFilesCopier
         if (found.TryGetValue(Name, out PlacedCertificate? placed) && !client.Known.Contains(placed.Document?.Sha256)
             && placed.Supersedes(staged, stagedCa, topology.CertificateValidity, DateTimeOffset.UtcNow))
         {
-            string refresh = RefreshCommand.For(topology, client.StagingPath);
+            string refresh = CommandText.Refresh(topology, client.StagingPath);
             throw new EtcdClusterException(EtcdError.LocalStateStale, $"{session.HostName} has a newer {Name} certificate", refresh)
             {
                 Subject = session.HostName,

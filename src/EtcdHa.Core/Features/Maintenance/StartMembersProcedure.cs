@@ -14,7 +14,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         // If one member fails to start, the remaining members are skipped. So start the cleanly stopped members first, and the members on
         // unreachable hosts last.
         ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberStatuses.Of(state, m, state.Find(m), ""))
-            .Where(m => m.State is not (EtcdMemberState.Serving or EtcdMemberState.CatchingUp))
+            .Where(m => m.State is not (EtcdMemberState.Healthy or EtcdMemberState.CatchingUp))
             .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 })
             .ToLookup(m => m.State is EtcdMemberState.Stopped or EtcdMemberState.Down or EtcdMemberState.Unknown);
         EtcdMember[] startable = [.. down[true].Select(m => m.Member!)];

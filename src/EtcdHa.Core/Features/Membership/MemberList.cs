@@ -80,7 +80,7 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     }
 
     public EtcdClusterException Differs(string difference)
-        => new(EtcdError.MemberListMismatch, context.Topology, difference, RefreshCommand.For(context.Topology, context.StagingPath))
+        => new(EtcdError.MemberListMismatch, context.Topology, difference, CommandText.Refresh(context.Topology, context.StagingPath))
         {
             Subject = cluster,
         };

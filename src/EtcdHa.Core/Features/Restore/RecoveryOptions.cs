@@ -5,6 +5,7 @@ using EtcdHa.Core.Engine;
 using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Host;
 using EtcdHa.Core.Host.DataDirectory;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Restore;
 
@@ -76,6 +77,9 @@ internal sealed class RecoveryOptions(ClusterContext context)
         };
     }
 
+    private string Restore(string source)
+        => CommandText.For(context.Topology, "Restore-EtcdCluster", $"{source} -ClusterName '{context.Topology}'");
+
     private EtcdRecoveryOption Start(IReadOnlyList<MemberData> targets) => new()
     {
         Topology = context.Topology,
@@ -85,26 +89,26 @@ internal sealed class RecoveryOptions(ClusterContext context)
             : $"Start etcd on {string.Join(", ", targets.Select(s => s.Member.Name))} with the existing data.",
         Source = string.Join(", ", targets.Select(s => s.Member.Name)),
         AvailableData = string.Join("; ", targets.Select(s => $"{s.Member.Name}: {s.DescribeData(context.Topology)}")),
-        Command = targets.Any(s => s.Data is null) ? "" : "$topology | Install-EtcdCluster",
+        Command = targets.Any(s => s.Data is null) ? "" : CommandText.For(context.Topology, "Install-EtcdCluster"),
     };
 
     private EtcdRecoveryOption Repair(MemberData target) => Of(target, EtcdRecoveryMethod.Repair) with
     {
         Description = $"Remove {target.Member.Name} from the cluster and add it again. It copies the data from the other members.",
-        Command = $"$topology | Repair-EtcdMember -Member {target.Member.Name}",
+        Command = CommandText.For(context.Topology, "Repair-EtcdMember", $"-Member {target.Member.Name}"),
     };
 
     private EtcdRecoveryOption Replace(MemberData target) => Of(target, EtcdRecoveryMethod.Repair) with
     {
         Description = $"If the host of {target.Member.Name} is gone permanently, replace it with a new host.",
-        Command = $"$topology | Repair-EtcdMember -Member {target.Member.Name} -Address <new host>",
+        Command = CommandText.For(context.Topology, "Repair-EtcdMember", $"-Member {target.Member.Name} -Address <new host>"),
     };
 
     private EtcdRecoveryOption FromMember(MemberData target) => Of(target, EtcdRecoveryMethod.RestoreFromMember) with
     {
         Description = $"Restore the cluster from the data of {target.Member.Name}.",
         DataLoss = target.Position is null ? "possibly all data: the database cannot be read" : "writes that had not reached this member",
-        Command = $"$topology | Restore-EtcdCluster -FromMember {target.Member.Name} -ClusterName '{context.Topology}'",
+        Command = Restore($"-FromMember {target.Member.Name}"),
     };
 
     private EtcdRecoveryOption FromSnapshot(EtcdSnapshot snapshot) => RestoreSource.WhyForeign(snapshot, context.Topology) is { } why
@@ -122,7 +126,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
             Term = snapshot.Term,
             WrittenAt = new BackupFiles(snapshot.Path).Read()?.Time,
             Size = snapshot.DatabaseSize,
-            Command = $"$topology | Restore-EtcdCluster -SnapshotPath '{snapshot.Path}' -ClusterName '{context.Topology}'"
+            Command = Restore($"-SnapshotPath {CommandText.Quote(snapshot.Path)}")
                 + (snapshot.Integrity == EtcdSnapshotIntegrity.Verified ? "" : " -SkipHashCheck"),
         };
 

@@ -1,5 +1,6 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Documents.Pki;
+using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
@@ -69,10 +70,10 @@ internal static class StatusSummary
     {
         if (cluster.State is EtcdClusterState.NoQuorum or EtcdClusterState.Unknown)
         {
-            yield return ("Check each member and its host:", "$topology | Get-EtcdMember");
+            yield return ("Check each member and its host:", CommandText.For(cluster.Topology, "Get-EtcdMember"));
             yield return (
                 cluster.State == EtcdClusterState.NoQuorum ? "List the recovery options:" : "If quorum is lost, list the recovery options:",
-                "$topology | Get-EtcdRecoveryOption");
+                CommandText.For(cluster.Topology, "Get-EtcdRecoveryOption"));
 
             // Suggest only recovery commands, because the cluster has no quorum and the other troubleshooting commands need one.
             yield break;
@@ -80,23 +81,23 @@ internal static class StatusSummary
 
         foreach (EtcdQuorumMember member in cluster.Quorum.Members.Where(m => m.ServingState != EtcdServingState.Serving))
         {
-            yield return ($"Find out why {member.Name} is not healthy:", "$topology | Get-EtcdMember");
+            yield return ($"Find out why {member.Name} is not healthy:", CommandText.For(cluster.Topology, "Get-EtcdMember"));
             if (member.Member is { Name: var name } && !Answers(member))
             {
                 yield return (
                     $"If the host of {name} is gone permanently, replace it:",
-                    $"$topology | Repair-EtcdMember -Member {name} -Address <new host>");
+                    CommandText.For(cluster.Topology, "Repair-EtcdMember", $"-Member {name} -Address <new host>"));
             }
         }
 
         if (cluster.Alarms.Count > 0)
         {
-            yield return ("Show the alarms and how to clear them:", "$topology | Get-EtcdAlarm");
+            yield return ("Show the alarms and how to clear them:", CommandText.For(cluster.Topology, "Get-EtcdAlarm"));
         }
 
         if (cluster.CertificateNotAfter < cluster.Time + CertificateReview.ExpiryWarningPeriod)
         {
-            yield return ("List the certificates and their expiry dates:", "$topology | Get-EtcdCertificate");
+            yield return ("List the certificates and their expiry dates:", CommandText.For(cluster.Topology, "Get-EtcdCertificate"));
         }
     }
 

@@ -1,16 +1,24 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Builds the command that updates a topology file and its staging folder from the hosts.</summary>
-internal static class RefreshCommand
+/// <summary>Builds the PowerShell command lines that messages suggest to the operator.</summary>
+internal static class CommandText
 {
+    /// <summary>Returns a command line that runs a cmdlet on a cluster, and that the operator can paste into PowerShell.</summary>
+    /// <param name="topology">The cluster. If the topology was not read from a file, the command takes it from <c>$topology</c>.</param>
+    /// <param name="cmdlet">The name of a cmdlet that takes a topology path as its first argument.</param>
+    /// <param name="arguments">The remaining arguments, already quoted.</param>
+    public static string For(EtcdTopology topology, string cmdlet, string arguments = "")
+        => (topology.Path is { } path ? $"{cmdlet} {Quote(path)} {arguments}" : $"$topology | {cmdlet} {arguments}").TrimEnd();
+
     /// <summary>
     /// Returns an <c>Import-EtcdCluster -Refresh</c> command line that the user can paste into PowerShell to update a stale topology.
     /// </summary>
     /// <param name="topology">The stale topology. If it was not read from a file, the command refers to it as <c>$topology</c>.</param>
     /// <param name="stagingPath">The absolute path of the staging folder.</param>
-    public static string For(EtcdTopology topology, string stagingPath)
+    public static string Refresh(EtcdTopology topology, string stagingPath)
         => $"$topology = {(topology.Path is { } path ? $"Import-EtcdTopology {Quote(path)}" : "$topology")} | "
             + $"Import-EtcdCluster -Refresh -StagingPath {Quote(stagingPath)}";
 
-    private static string Quote(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+    /// <summary>Returns a text as a single-quoted PowerShell string.</summary>
+    public static string Quote(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 }

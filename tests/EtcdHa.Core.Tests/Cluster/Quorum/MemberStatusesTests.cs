@@ -21,7 +21,7 @@ public sealed class MemberStatusesTests
 
     private static readonly (EtcdMemberState State, string Remedy, EtcdQuorumMember? Entry, HostEtcd? Host, string Log)[] Cases =
     [
-        (Serving, "", Down with { ServingState = EtcdServingState.Serving }, Host(2), ""),
+        (Healthy, "", Down with { ServingState = EtcdServingState.Serving }, Host(2), ""),
         (EtcdMemberState.Down, "Test-EtcdHost", Down, Host(2), "no space left on device"),
         (EtcdMemberState.Down, "Install-EtcdCluster", Down, Host(2) with { Manifest = null }, ""),
         (EtcdMemberState.Down, "systemctl start kubelet", Down, Host(2) with { IsKubeletRunning = false }, ""),

@@ -327,7 +327,7 @@ public sealed partial class InterruptionTests(OwnClusters clusters) : IDisposabl
 
     private void RequireEndState()
     {
-        Assert.All(_folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), member => Assert.Equal(EtcdMemberState.Serving, member.State));
+        Assert.All(_folder.Succeed("T | Get-EtcdMember").As<EtcdMemberStatus>(), member => Assert.Equal(EtcdMemberState.Healthy, member.State));
         Assert.All(_folder.Succeed("T | Compare-EtcdData").As<EtcdDataComparison>(), row => Assert.Equal(EtcdDataState.Consistent, row.State));
         Assert.Equal(_keys, _hosts[0].Ctl("ctl get acknowledged- --prefix --keys-only").Split('\n', StringSplitOptions.RemoveEmptyEntries));
         _folder.RequireNoDrift();

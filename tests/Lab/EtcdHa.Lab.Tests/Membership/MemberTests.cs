@@ -10,11 +10,11 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
     [LabFact]
     public async Task Fault20_A_learner_that_never_starts_is_shown_and_removed_by_its_ID_and_no_write_fails()
     {
-        Assert.All(Members(), m => Assert.Equal((EtcdMemberState.Serving, EtcdContainerState.Running, EtcdDataOwner.ThisMember), (m.State, m.Container, m.Data)));
+        Assert.All(Members(), m => Assert.Equal((EtcdMemberState.Healthy, EtcdContainerState.Running, EtcdDataOwner.ThisMember), (m.State, m.Container, m.Data)));
         await using ClusterWatch observer = await ClusterWatch.StartAsync(Hosts, Cluster.Staging);
         string id = Etcdctl.AddMember(Hosts[0], Cluster.Topology, "other", "https://10.0.0.99:2380");
 
-        EtcdMemberStatus other = Assert.Single(Members(), m => m.State != EtcdMemberState.Serving);
+        EtcdMemberStatus other = Assert.Single(Members(), m => m.State != EtcdMemberState.Healthy);
         Assert.Equal((EtcdMemberState.NotInTopology, id, EtcdMemberRole.Learner), (other.State, other.MemberId, other.Role));
         string removes = $"Remove-EtcdMember -MemberId {id}";
         Assert.Contains(removes, other.Remedy, StringComparison.Ordinal);
@@ -61,7 +61,7 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
         Assert.Empty(Run<object>("$topology | Start-EtcdMember -StagingPath $staging -WhatIf"));
         EtcdMemberStatus started = Single("Start-EtcdMember");
 
-        Assert.Equal((host.Name, EtcdMemberState.Serving, leader.MemberId), (started.Name, started.State, started.MemberId));
+        Assert.Equal((host.Name, EtcdMemberState.Healthy, leader.MemberId), (started.Name, started.State, started.MemberId));
         Assert.Equal(manifest, host.Root($"stat -c '%a %u %i' {Manifest}; sha256sum {Manifest}"));
         Assert.True(observer.Seen() is { FailedWrites: 0 }, observer.Seen().ToString());
         Assert.Empty(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging"));

@@ -61,7 +61,7 @@ public sealed class MembershipTests(OwnClusters clusters)
 
         await failure;
         Assert.Contains(error, (string[])["QuorumAtRisk", "MembershipChangeFailed"]);
-        Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.Serving, TimeSpan.FromMinutes(1)));
+        Assert.True(SpinWait.SpinUntil(() => State(session, "infra2") == EtcdMemberState.Healthy, TimeSpan.FromMinutes(1)));
     }
 
     [LabFact]
