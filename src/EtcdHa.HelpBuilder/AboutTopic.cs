@@ -20,7 +20,7 @@ internal sealed class AboutTopic
 
     private AboutTopic(DocPage page, DocSet docs) => (_page, _docs) = (page, docs);
 
-    /// <summary>Returns the text of the page's topic.</summary>
+    /// <summary>Converts a Markdown documentation page to the text of a PowerShell about topic.</summary>
     /// <exception cref="InvalidDataException">The page does not start with a title and a summary.</exception>
     public static string Write(DocPage page, DocSet docs) => string.Join('\n', new AboutTopic(page, docs).Lines()) + '\n';
 
@@ -122,7 +122,8 @@ internal sealed class AboutTopic
             return underlined.Select(row => string.Concat(row.Zip(widths, (cell, size) => cell.PadRight(size + ColumnGap))).TrimEnd());
         }
 
-        // The table is too wide, so each row becomes a term with the other cells below it.
+        // The table is too wide for the help text, so format it as a list. The first cell of each row becomes a heading, and the row's
+        // other cells are indented below that heading.
         return Separated(rows[1..].Select(row => Wrap(row[0], width).Concat(Indented(Details(row), Indent))));
 
         IEnumerable<string> Details(string[] row) => row.Zip(header).Skip(1).Where(cell => cell.First.Length > 0)
@@ -154,7 +155,8 @@ internal sealed class AboutTopic
         return text.ToString();
     }
 
-    // A terminal cannot follow a link, so the target is shown as a name that the reader can pass to Get-Help or look up.
+    // Converts a Markdown link to plain text, because help in a terminal has no clickable links. The link's target is shown as a URL, or as
+    // a name that the reader can pass to Get-Help or look up.
     private string LinkText(string text, string url)
     {
         string target = url.Contains("://", StringComparison.Ordinal) ? url

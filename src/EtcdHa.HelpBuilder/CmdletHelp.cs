@@ -30,7 +30,7 @@ internal sealed class CmdletHelp
         _comments = comments;
         _comment = comments.Of(cmdlet.ImplementingType);
 
-        // The properties of a new instance hold the default values of the parameters.
+        // Create an instance of the cmdlet, because the initial values of its properties are the default values of its parameters.
         _instance = Activator.CreateInstance(cmdlet.ImplementingType)!;
     }
 
@@ -68,7 +68,10 @@ internal sealed class CmdletHelp
             .Select(set => Sorted(set.Parameters.Where(p => !p.Attributes.OfType<ParameterAttribute>().Any(a => a.DontShow)))),
     ];
 
-    /// <summary>The distinct parameters. Each has the attributes from the first parameter set that contains it.</summary>
+    /// <summary>
+    /// The cmdlet's parameters, each listed once. A parameter that is in several parameter sets is described as it appears in the first of
+    /// those sets.
+    /// </summary>
     public IReadOnlyList<Parameter> Parameters => Sorted(
         _cmdlet.ParameterSets.OrderByDescending(set => set.IsDefault).SelectMany(set => set.Parameters).DistinctBy(p => p.Name));
 
@@ -92,7 +95,8 @@ internal sealed class CmdletHelp
             .Select(Describe),
     ];
 
-    // A cmdlet's own parameters come before inherited parameters, regardless of the order of the source files.
+    // Returns how deep a class is in its inheritance chain. The help uses this depth to list a cmdlet's own parameters before its inherited
+    // parameters.
     private static int Depth(Type? type) => type is null ? 0 : 1 + Depth(type.BaseType);
 
     private Parameter Describe(CommandParameterInfo parameter)
@@ -117,7 +121,8 @@ internal sealed class CmdletHelp
 
     private PropertyInfo? Property(string name) => _cmdlet.ImplementingType.GetProperty(name);
 
-    // PSDefaultValue describes a default that is computed at run time. Otherwise, the default is the property's initial value.
+    // Returns the default value that the help shows for a parameter. This is the text of the PSDefaultValue attribute, which describes a
+    // default that is computed at run time. Without that attribute, it is the initial value of the parameter's property.
     private string DefaultValue(PropertyInfo property)
         => property.GetCustomAttribute<PSDefaultValueAttribute>()?.Help ?? property.GetValue(_instance) switch
         {

@@ -7,7 +7,10 @@ namespace EtcdHa.HelpBuilder;
 /// <param name="Markdown">The text of the page.</param>
 internal sealed partial record DocPage(string Path, string Markdown)
 {
-    /// <summary>The about topic that the first line names, or null if the page has no topic comment.</summary>
+    /// <summary>
+    /// The name of the PowerShell about_ help topic that is built from this Markdown page. A comment on the page's first line gives the
+    /// name. Null if the page has no such comment.
+    /// </summary>
     public string? Topic => TopicComment().Match(Markdown) is { Success: true } comment ? comment.Groups[1].Value : null;
 
     public string Title => TitleLine().Match(Markdown).Groups[1].Value;
@@ -15,7 +18,7 @@ internal sealed partial record DocPage(string Path, string Markdown)
     /// <summary>Escapes plain text so that Markdown shows it unchanged.</summary>
     public static string Escape(string text) => SpecialCharacter().Replace(text, @"\$0");
 
-    /// <summary>Returns the path, from the root of the repository, of a relative link on this page.</summary>
+    /// <summary>Converts a relative link on this Markdown page to the path of the link's target, relative to the repository root.</summary>
     public string Resolve(string link) => new Uri(new Uri("https://repository/" + Path), link).AbsolutePath[1..];
 
     [GeneratedRegex(@"\A<!-- topic: (about_\w+) -->")]
@@ -24,7 +27,7 @@ internal sealed partial record DocPage(string Path, string Markdown)
     [GeneratedRegex("^# (.+)$", RegexOptions.Multiline)]
     private static partial Regex TitleLine();
 
-    // An underscore inside a word, as in known_hosts, is not special.
+    // Matches the characters that must be escaped in Markdown. An underscore inside a word, as in known_hosts, needs no escaping.
     [GeneratedRegex(@"[\\`*<\[\]|~$]|(?<![A-Za-z0-9])_|_(?![A-Za-z0-9])")]
     private static partial Regex SpecialCharacter();
 }

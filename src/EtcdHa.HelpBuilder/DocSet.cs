@@ -1,11 +1,14 @@
 namespace EtcdHa.HelpBuilder;
 
-/// <summary>The pages in <c>docs/</c>, except those of the cmdlets.</summary>
+/// <summary>The Markdown pages in the <c>docs/</c> folder, except for the cmdlet reference pages.</summary>
 internal sealed class DocSet(IReadOnlyList<DocPage> pages)
 {
     public IEnumerable<DocPage> Topics => pages.Where(page => page.Topic is not null);
 
-    /// <summary>Reads the pages. A generated page is used instead of its file, which may be stale.</summary>
+    /// <summary>
+    /// Reads the Markdown pages in the <c>docs/</c> folder. If a page is also in <paramref name="generated"/>, the generated version is
+    /// used, because the file may be outdated.
+    /// </summary>
     public static DocSet Load(string root, params DocPage[] generated)
     {
         IEnumerable<DocPage> files = Directory.EnumerateFiles(Path.Combine(root, "docs"), "*.md", SearchOption.AllDirectories)
@@ -17,7 +20,10 @@ internal sealed class DocSet(IReadOnlyList<DocPage> pages)
 
     public DocPage? Find(string path) => pages.FirstOrDefault(page => page.Path == path);
 
-    /// <summary>Returns the topic or cmdlet that shows a page in a terminal, or the path if the page is not part of the help.</summary>
+    /// <summary>
+    /// Returns the name by which a user finds a documentation page in PowerShell's help: an about_ topic name or a cmdlet name. Returns the
+    /// page's path if the page is not part of the PowerShell help.
+    /// </summary>
     public string HelpName(string path) => path switch
     {
         CmdletPages.Index => "Get-Command -Module EtcdHa",

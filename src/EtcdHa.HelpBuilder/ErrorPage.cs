@@ -32,7 +32,7 @@ internal static partial class ErrorPage
 
         """;
 
-    /// <summary>Returns the page. The order and the headings come from the resource file.</summary>
+    /// <summary>Generates the error reference page from Errors.resx. The page uses the order and the headings of that file.</summary>
     public static DocPage Write(string resourceFile)
     {
         XElement root = XDocument.Load(resourceFile).Root!;

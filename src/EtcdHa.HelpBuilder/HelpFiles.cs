@@ -8,9 +8,11 @@ internal static class HelpFiles
 {
     private static readonly string[] GeneratedFolders = ["en-US/", CmdletPages.Folder];
 
-    /// <summary>Returns the text of each generated file, by its path from the root of the repository.</summary>
-    /// <param name="root">The repository. The module must be built.</param>
-    /// <param name="comments">The folder that contains EtcdHa.xml and EtcdHa.Model.xml from the compiler.</param>
+    /// <summary>
+    /// Generates the help files. Returns the text of each file, keyed by the file's path relative to the repository root.
+    /// </summary>
+    /// <param name="root">The root folder of the repository. The module must already have been built.</param>
+    /// <param name="comments">The folder that contains the compiler's XML documentation files, EtcdHa.xml and EtcdHa.Model.xml.</param>
     public static IReadOnlyDictionary<string, string> Generate(string root, string comments)
     {
         XmlComments texts = XmlComments.Load(Path.Combine(comments, "EtcdHa.xml"), Path.Combine(comments, "EtcdHa.Model.xml"));
@@ -31,7 +33,10 @@ internal static class HelpFiles
         return files.ToDictionary();
     }
 
-    /// <summary>Returns the files in the generated folders whose cmdlet or page no longer exists.</summary>
+    /// <summary>
+    /// Returns the generated help files that are obsolete, because the cmdlet or documentation page that they were generated from no longer
+    /// exists.
+    /// </summary>
     public static string[] Obsolete(string root, IReadOnlyDictionary<string, string> generated) =>
     [
         .. GeneratedFolders
@@ -39,7 +44,8 @@ internal static class HelpFiles
             .Except(generated.Keys),
     ];
 
-    // The syntax comes from PowerShell itself, so the help always matches the parameter binding.
+    // Imports the built module and returns PowerShell's own description of each cmdlet. The syntax in the help is generated from these
+    // descriptions, so it always matches the real parameters.
     private static IEnumerable<CmdletInfo> Cmdlets(string root)
     {
         using var shell = PowerShell.Create(InitialSessionState.CreateDefault2());

@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace EtcdHa.HelpBuilder;
 
-/// <summary>Generates the topology reference from etcd-topology.schema.json.</summary>
+/// <summary>
+/// Generates the documentation page that describes the fields of a topology file. The source is etcd-topology.schema.json.
+/// </summary>
 internal static class TopologyPage
 {
     private const string Head = """
@@ -34,7 +36,9 @@ internal static class TopologyPage
 
         """;
 
-    /// <summary>Returns the page, with the fields in the order of the schema.</summary>
+    /// <summary>
+    /// Returns the documentation page for the topology file. The page lists the fields in the same order as the JSON schema.
+    /// </summary>
     public static DocPage Write(string schemaFile)
     {
         using var schema = JsonDocument.Parse(File.ReadAllText(schemaFile));
@@ -53,7 +57,8 @@ internal static class TopologyPage
             page.Append("\n## ").Append(heading).Append('\n');
             foreach (JsonProperty field in type.GetProperty("properties").EnumerateObject())
             {
-                // A field without a description only refers to a field that is described elsewhere.
+                // Skip a field that has no description in the JSON schema. Such a field is only a reference to a field that is documented
+                // elsewhere.
                 if (field.Value.TryGetProperty("description", out JsonElement description))
                 {
                     page.Append("\n### ").Append(field.Name).Append("\n\n");

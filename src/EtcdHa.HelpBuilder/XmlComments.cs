@@ -53,7 +53,8 @@ internal sealed partial class XmlComments
         _ => "",
     };
 
-    // cref="T:EtcdHa.EtcdMember" is shown as EtcdMember, cref="M:A.B(System.Int32)" as B.
+    // Returns the help text for a reference in an XML comment. A cref is shortened to its last name, without namespace or parameters. For
+    // example, cref="T:EtcdHa.EtcdMember" becomes EtcdMember.
     private static string Referred(XElement reference)
     {
         string target = reference.Attribute("cref")?.Value ?? reference.Attribute("langword")?.Value

@@ -44,8 +44,8 @@ internal static class CompactJson
         _ => value,
     };
 
-    // Converts a record that is a property of another record. Its Topology and StagingPath properties are left out, because the outer
-    // record already has them.
+    // Prepares a nested C# record (a property value of another record) for ConvertTo-Json. The nested record's Topology and StagingPath
+    // properties are omitted, because the outer record already has them.
     private static object? Nested(object record)
     {
         OrderedDictionary values = Values(

@@ -27,8 +27,9 @@ internal interface ICompactJson : IDynamicInterfaceCastable
     RuntimeTypeHandle IDynamicInterfaceCastable.GetInterfaceImplementation(RuntimeTypeHandle interfaceType)
         => typeof(IJsonDictionary).TypeHandle;
 
-    // The interfaces that a record pretends to implement for ConvertTo-Json: IDictionary, and ICollection for its Count property.
-    // IEnumerable is deliberately left out, because PowerShell tests every pipeline object for that interface.
+    // Checks whether a type is one of the two interfaces that a record pretends to implement for ConvertTo-Json: IDictionary, or
+    // ICollection (needed for Count). A record must not pretend to implement IEnumerable. PowerShell tests every pipeline object for
+    // IEnumerable, and each test would cost a stack trace.
     private static bool IsDictionary(RuntimeTypeHandle type)
         => type.Equals(typeof(IDictionary).TypeHandle) || type.Equals(typeof(ICollection).TypeHandle);
 

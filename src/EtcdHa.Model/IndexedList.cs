@@ -14,7 +14,8 @@ internal static class IndexedList
     public static IReadOnlyList<T>? Of<T>(IReadOnlyList<T>? list) => list is null or Items<T> ? list : new Items<T>([.. list]);
 
     /// <summary>
-    /// Returns an empty list for use as a property default. Property initializers bypass the <c>init</c> accessor that wraps other lists.
+    /// Returns an empty list of this class's PowerShell-friendly list type. Use it as the default value of a list property. A plain
+    /// <c>[]</c> would not be converted to that type, because a property initializer bypasses the <c>init</c> accessor.
     /// </summary>
     public static IReadOnlyList<T> Empty<T>() => new Items<T>([]);
 

@@ -8,8 +8,11 @@ namespace EtcdHa;
 /// Loads EtcdHa.Core and its dependencies in a private load context, so that they do not conflict with other versions of SSH.NET,
 /// YamlDotNet or gRPC in the session.
 /// </summary>
-/// <remarks>PowerShell enumerates the exported types before it calls <see cref="OnImport"/>: no public type of this assembly may derive
-/// from, implement or hold a value-type field of a type of EtcdHa.Core.</remarks>
+/// <remarks>
+/// PowerShell inspects this assembly's public types before it calls <see cref="OnImport"/>, when EtcdHa.Core cannot be loaded yet. A public
+/// type of this assembly must therefore not derive from or implement a type from EtcdHa.Core. It must also have no field whose type is a
+/// value type from EtcdHa.Core.
+/// </remarks>
 public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssemblyCleanup
 {
     /// <summary>Called by PowerShell for every runspace that imports the module.</summary>
@@ -33,8 +36,8 @@ public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssembl
     {
         public const string EntryAssembly = "EtcdHa.Core";
 
-        // The process has only one such load context, which Import-Module -Force reuses. An assembly cannot be unloaded while a runspace
-        // uses it.
+        // The single load context for the module's dependencies in this process. Import-Module -Force reuses this context, because its
+        // assemblies cannot be unloaded while a runspace uses them.
         public static readonly DependencyLoadContext Instance = new();
 
         private static readonly string Folder =

@@ -46,10 +46,10 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// <summary>Returns a copy of this context that uses a different topology object for the same cluster.</summary>
     public ClusterContext With(EtcdTopology topology) => this with { Topology = topology };
 
-    /// <summary>Returns a copy of this context with other event callbacks.</summary>
+    /// <summary>Returns a copy of this context that reports progress, warnings and failures to the given callbacks.</summary>
     public ClusterContext With(RunEvents events) => this with { Events = events };
 
-    /// <summary>Allows changes from now on. The first change of a host takes that host's lock.</summary>
+    /// <summary>Permits the operation to change hosts from now on. Each host is locked when the operation first changes it.</summary>
     public void BeginChanges() => Hosts.Begin(Run);
 
     /// <summary>
@@ -61,12 +61,14 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// <summary>Starts a polling loop with the poll interval from <see cref="Settings"/>.</summary>
     public Poll StartPoll(TimeSpan timeout) => new(Clock, timeout, Settings.PollInterval);
 
-    /// <summary>Queries all members, and the hosts of <paramref name="hostsOf"/>. Changes nothing.</summary>
+    /// <summary>
+    /// Queries the etcd of every member. Also inspects the hosts of the members listed in <paramref name="hostsOf"/>. Changes nothing.
+    /// </summary>
     public Task<ClusterView> ObserveAsync(IReadOnlyList<EtcdMember> hostsOf, CancellationToken cancellationToken)
         => new ClusterObserver(Topology, Etcd, Hosts, Clock).ObserveAsync(hostsOf, cancellationToken);
 
     /// <summary>Returns the status of members. For an unhealthy member, the status includes etcd's last log lines.</summary>
-    /// <param name="members">Null for all members that the topology or the cluster has.</param>
+    /// <param name="members">The members to report on. Null selects every member that is in the topology or in etcd's member list.</param>
     public async Task<List<EtcdMemberStatus>> StatusOfAsync(
         ClusterView view, IReadOnlyList<EtcdMember>? members, CancellationToken cancellationToken)
     {
@@ -74,7 +76,10 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         return [.. all.Where(status => members is null || members.Any(member => member.Name == status.Member?.Name))];
     }
 
-    /// <summary>Locks the reachable hosts of the given members. Used by procedures that do not need to keep a quorum.</summary>
+    /// <summary>
+    /// Locks the hosts of the given members, and skips unreachable hosts. Use this method for operations that do not need to protect the
+    /// quorum.
+    /// </summary>
     public Task LockReachableAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => ClusterLock.AcquireReachableAsync(Hosts, members, cancellationToken);
 

@@ -12,19 +12,19 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Decides whether a command may change the members' hosts. The guard inspects all reachable hosts, even those that the command does not
-/// target, and applies <see cref="SafetyRules"/>. It applies the rules again when the command locks the hosts. It also blocks later
-/// connections to any host that belongs to another cluster.
+/// Decides whether a command may change the members' hosts. This class inspects all reachable hosts, even those that the command does not
+/// target, and applies <see cref="SafetyRules"/>. The rules are applied again when the command locks the hosts. If a host belongs to
+/// another cluster, this class also prevents the command from connecting to that host again.
 /// </summary>
-/// <param name="hosts">The command's connections.</param>
+/// <param name="hosts">The command's SSH connections to the hosts.</param>
 /// <param name="newHealth">Creates a client for etcd's API.</param>
 internal sealed class ClusterGuard(
     EtcdTopology topology, string stagingPath, ChangeRequest request, ClusterHosts hosts, Func<EtcdClusterClient> newHealth,
     int throttleLimit,
     TimeProvider clock) : IHostGuard
 {
-    // How long an inspection of the hosts stays valid. When a command locks the hosts, an older inspection is repeated, because the hosts
-    // may have changed while the command waited at a confirmation prompt.
+    // How long the result of inspecting the hosts stays valid. If the result is older than this when the command locks the hosts, the hosts
+    // are inspected again. They may have changed while the command waited at a confirmation prompt.
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
@@ -38,13 +38,13 @@ internal sealed class ClusterGuard(
     public ChangeRequest Request => request;
 
     /// <summary>
-    /// The topology that the command should use. If the operator's topology has no cluster ID but the cluster already exists, this topology
-    /// includes the cluster ID that was found on the hosts.
+    /// The topology that the command should use. It is the operator's topology, plus the cluster ID that was found on the hosts if the
+    /// cluster already exists and the operator's topology has no cluster ID.
     /// </summary>
     public EtcdTopology Topology
         => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
 
-    /// <summary>The members whose hosts have none of the cluster's data.</summary>
+    /// <summary>The members whose hosts have no etcd data of this cluster.</summary>
     public IReadOnlyList<EtcdMember> MembersWithoutData => [.. _facts.WithoutData.Select(h => h.Member)];
 
     /// <summary>Inspects the cluster and throws if one of the <see cref="SafetyRules"/> forbids the command. Changes nothing.</summary>
@@ -70,8 +70,8 @@ internal sealed class ClusterGuard(
     }
 
     /// <summary>
-    /// Finishes two tasks that an earlier command may have missed: records the cluster ID in the topology, and removes the temporary files
-    /// of a finished restore from the hosts. Must not be called with -WhatIf.
+    /// Performs two cleanup tasks that an earlier command may have left undone: recording the cluster ID in the topology, and removing the
+    /// temporary files of a finished restore from the hosts. Do not call this method when -WhatIf is set.
     /// </summary>
     public async Task FinishBookkeepingAsync(HostRun run, CancellationToken cancellationToken)
     {
@@ -132,8 +132,8 @@ internal sealed class ClusterGuard(
             0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
             async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
 
-        // If the given topology has no cluster ID or initial-cluster-token, take them from the staging folder. Restore-EtcdCluster passes
-        // such a topology, because a restore generates a new token.
+        // If the command's topology has no cluster ID or initial-cluster-token, take the missing value from the topology in the staging
+        // folder. This happens with Restore-EtcdCluster, whose topology has no token yet because a restore generates a new one.
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         EtcdTopology known = topology with
         {
@@ -166,14 +166,15 @@ internal sealed class ClusterGuard(
                       select KeyValuePair.Create((member.Name, name), certificate)).ToDictionary(),
         };
 
-        // If a rename of the member was interrupted, its newest certificates are in the staging folder under the new name, so look there.
+        // Returns the member under whose name the staging folder has this member's certificates. After an interrupted rename of the member,
+        // the newest certificates are stored under the new name.
         EtcdMember StagedAs(EtcdMember member) => request.Operation is ClusterOperation.ChangeMember && request.IsTarget(member)
             && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
     }
 
-    // Adds etcd's member list to the facts. Only members with a running etcd are queried, so that a host that already timed out over SSH
-    // does not cause a second timeout.
+    // Queries etcd for its member list, and adds the list to the facts collected about the cluster. Only members that were found running
+    // are queried, so that a host that already timed out over SSH does not cause a second timeout.
     private async Task<ClusterFacts> WithMemberListAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         EtcdTopology running = topology with
@@ -198,15 +199,15 @@ internal sealed class ClusterGuard(
         }
         catch (EtcdCertificateException)
         {
-            // Without a client certificate, etcd cannot be queried, so continue without the member list. A command that needs etcd's API
-            // reports the certificate error itself.
+            // etcd cannot be queried without a client certificate, so continue without etcd's member list. If the command needs etcd's API
+            // later, it reports the certificate error at that point.
             return facts;
         }
     }
 
-    // Finds running members that are missing from the topology; any such member means that the topology is outdated. The cluster has no
-    // quorum here, so the member list comes from files on the hosts. Those files may still list a lost host that the operator has replaced.
-    // A member is therefore reported only if its host responds.
+    // Finds running members that are missing from the topology, which would mean that the topology is outdated. This method is used when
+    // the cluster has no quorum, so it reads the list of members from files on the hosts. Those files may still list a lost host that the
+    // operator has since replaced, so a member is reported only if its host responds.
     private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
@@ -216,8 +217,8 @@ internal sealed class ClusterGuard(
                     : null));
         return [.. found.OfType<string>()];
 
-        // Checks whether a host still belongs to this cluster. Tries SSH first and then etcd's API, because either can fail on a live host:
-        // its SSH host key may be unknown, or its etcd may be stopped.
+        // Checks whether a host responds and still belongs to this cluster. The host is queried over SSH first, and through etcd's API if
+        // SSH fails. Both ways are needed, because a working host may have an unknown SSH host key or a stopped etcd.
         async Task<bool> IsAliveAsync(EtcdMember member)
         {
             HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
@@ -230,8 +231,8 @@ internal sealed class ClusterGuard(
             await using EtcdClusterClient health = newHealth();
             try
             {
-                // This member is not in the topology, so the staging folder has no client certificate under its name. Query it under the
-                // name of the topology's first member, so that the health check uses that member's client certificate.
+                // This member is not in the topology, so the staging folder has no client certificate for it. To query the member anyway,
+                // give it the name of the topology's first member. The health check then uses the first member's client certificate.
                 EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
                 return (await health.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
             }
@@ -242,9 +243,9 @@ internal sealed class ClusterGuard(
         }
     }
 
-    // Checks whether the cluster ever had a quorum, by reading the members' databases. A data directory alone proves nothing, because etcd
-    // creates it before the first quorum. Until that quorum, a database has revision 1 and at most one Raft entry per initial member. If a
-    // database cannot be read, assume that the cluster had a quorum.
+    // Checks whether the cluster ever had a quorum, by reading the members' databases. The existence of a data directory is not enough,
+    // because etcd creates it before the cluster first reaches a quorum. In a cluster that never had a quorum, each database has revision 1
+    // and at most one Raft entry per member. Returns true if a database cannot be read.
     private async Task<bool> HasCommittedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         DataPosition?[] positions = await Task.WhenAll(facts.Members.Select(

@@ -7,11 +7,12 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Calls etcd's API with the healthcheck client certificate, which comes from the staging folder or, failing that, from a member's host.
+/// Calls etcd's API with the healthcheck client certificate. The certificate is read from the staging folder. If the staging folder does
+/// not have the certificate, it is read from a member's host.
 /// </summary>
 /// <param name="hosts">The hosts to read the certificate from; null to use only the staging folder.</param>
-/// <param name="stagingPath">The absolute path of the staging folder. The folder is read at the first request, because it may be empty
-/// before the run.</param>
+/// <param name="stagingPath">The absolute path of the staging folder. The folder is not read until the first etcd request, because the
+/// folder may still be empty when the cmdlet starts.</param>
 internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, string stagingPath, TimeSpan commandTimeout)
     : IEtcdClusterClient, IAsyncDisposable
 {
@@ -66,7 +67,8 @@ internal sealed class EtcdClusterClient(HealthProbe probe, ClusterHosts? hosts, 
         => await probe.CallAsync(topology, member, call, await AccessAsync(topology, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Returns the earliest expiry time of the CA and the members' peer certificates. The health check covers the server certificates.
+    /// Returns the earliest expiry time among the CA certificate and the members' peer certificates. Server certificates are not included,
+    /// because the etcd health check already reports their expiry.
     /// </summary>
     /// <param name="cancellationToken">Limits the wait. Certificates that were not received before cancellation are ignored.</param>
     public async Task<DateTimeOffset?> EarliestCertificateExpiryAsync(EtcdTopology topology, CancellationToken cancellationToken)

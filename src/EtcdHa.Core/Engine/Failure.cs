@@ -14,12 +14,15 @@ internal sealed record Failure(Exception Error, EtcdMember? Member = null)
 }
 
 /// <summary>
-/// Aborts the current <see cref="PhaseStep"/> after its failed hosts were reported to <see cref="RunEvents.HostFailed"/>.
-/// <see cref="Runner"/> catches this exception.
+/// Thrown to abort the current step of a cluster operation when at least one host has failed. The hosts' errors have already been reported
+/// to <see cref="RunEvents.HostFailed"/>. <see cref="Runner"/> catches this exception.
 /// </summary>
 internal sealed class HostsFailedException() : Exception("At least one host failed.");
 
-/// <summary>A procedure did not complete. The message has every error, what was changed, and the state of the cluster.</summary>
+/// <summary>
+/// Thrown when a cluster operation did not complete. The message lists every error, the changes that were made, and the state of the
+/// cluster.
+/// </summary>
 internal sealed class ProcedureFailedException(EtcdOperation operation, IReadOnlyList<Failure> failures)
     : Exception(ProcedureText.Failure(operation), failures[0].Error)
 {

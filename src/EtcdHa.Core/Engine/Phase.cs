@@ -6,60 +6,71 @@ namespace EtcdHa.Core.Engine;
 /// </summary>
 internal delegate Task PhaseStep(CancellationToken cancellationToken);
 
-/// <summary>One stage of a <see cref="Procedure"/>, with its checks and the changes that the cluster's current state requires.</summary>
-/// <param name="Id">A stable name in lower case, such as <c>swap-data</c>. Plans, journals, results and tests use it.</param>
-/// <param name="Description">What the phase does, as one instruction without a period.</param>
+/// <summary>
+/// One stage of a cluster operation, such as a restore. A stage (called a phase) consists of checks and of the changes that the cluster
+/// still needs.
+/// </summary>
+/// <param name="Id">The stable lower-case name that identifies the phase in plans, journals, results and tests, such as
+/// <c>swap-data</c>.</param>
+/// <param name="Description">What the phase does, as one imperative sentence without a period.</param>
 internal sealed record Phase(string Id, string Description)
 {
     /// <summary>
-    /// The checks that must pass before the operation changes anything. <see cref="Runner"/> runs the checks of all phases up front, so a
-    /// check must not depend on the work of an earlier phase. A check must also change nothing, because it runs with -WhatIf too.
+    /// The checks that must pass before a cluster operation changes anything. <see cref="Runner"/> runs the preconditions of the whole plan
+    /// before the plan's first change, so a precondition must not depend on any planned change. A precondition must not change anything
+    /// itself, because it also runs with -WhatIf.
     /// </summary>
     public IReadOnlyList<PhaseStep> Preconditions { get; init; } = [];
 
     /// <summary>
-    /// Descriptions of the changes that <see cref="Apply"/> may make. A description must not contain a time or a random value, because
-    /// <see cref="Runner"/> computes the plan twice and requires the same descriptions both times.
+    /// Descriptions of the changes that <see cref="Apply"/> may make. A description must not contain a time or a random value.
+    /// <see cref="Runner"/> computes the plan before and after it locks the hosts, and requires identical descriptions in both plans.
     /// </summary>
     public IReadOnlyList<EtcdPhaseChange> Pending { get; init; } = [];
 
     /// <summary>
-    /// Makes the changes. This step runs only if changes are pending, and must be safe to run again after an interruption.
+    /// The action that makes the changes listed in <see cref="Pending"/>. The action does not run if that list is empty. The action must be
+    /// safe to run again after an interruption.
     /// </summary>
     public PhaseStep? Apply { get; init; }
 
     /// <summary>
-    /// Verifies the outcome of this phase, even if no change was pending. A check that depends on earlier phases belongs in a phase that
-    /// sets only this property.
+    /// The check that verifies the result of this part of the plan. The check runs even if this part had nothing to change. To verify the
+    /// result of earlier parts of the plan, add a <see cref="Phase"/> that sets only this property.
     /// </summary>
     public PhaseStep? Verify { get; init; }
 
-    /// <summary>Cleans up after this phase has failed. This step does not run after Ctrl+C.</summary>
+    /// <summary>
+    /// The cleanup action that runs if this part of the plan fails. The action does not run if the user cancels the cmdlet with Ctrl+C.
+    /// </summary>
     public PhaseStep? OnFailure { get; init; }
 
-    /// <summary>Whether rollback becomes impossible once this phase has started.</summary>
+    /// <summary>Whether the cluster operation can no longer be rolled back once this part of the plan has started.</summary>
     public bool IsPointOfNoReturn { get; init; }
 
     /// <summary>
-    /// Whether the procedure continues after a host fails in this phase. Later phases then skip the failed host, and its error is reported
-    /// at the end. To stop the procedure anyway, the phase throws <see cref="HostsFailedException"/>.
+    /// Whether the operation continues on the other hosts if a host fails in this part of the plan. The rest of the plan then skips the
+    /// failed host, and the host's error is reported when the operation ends. Throwing <see cref="HostsFailedException"/> stops the
+    /// operation even if this property is true.
     /// </summary>
     public bool ContinuesWithoutFailedHosts { get; init; }
 
     /// <summary>
-    /// Whether the <see cref="Verify"/> check runs even if the plan has no changes. In that case, the check runs without a confirmation
-    /// prompt or a lock, and also runs with -WhatIf.
+    /// Whether the <see cref="Verify"/> check runs even if the whole plan has no changes. For a plan without changes, the check needs no
+    /// confirmation, takes no lock, and also runs with -WhatIf.
     /// </summary>
     public bool IsAlwaysVerified { get; init; }
 
     /// <summary>
-    /// Whether this phase of the operation has a change to make or a result to verify. A phase that has neither is left out of the plan,
-    /// and its preconditions are not checked.
+    /// Whether this <see cref="Phase"/> has a change to make or a result to verify. If false, it is left out of the plan, and its
+    /// preconditions are not checked.
     /// </summary>
     public bool IsNeeded => Pending.Count > 0 || Verify is not null;
 
-    /// <summary>Makes a phase of an operation conditional. If the condition is false, returns a phase without changes or checks, which is
-    /// left out of the plan.</summary>
+    /// <summary>
+    /// Returns this <see cref="Phase"/> unchanged if the condition is true. If the condition is false, returns a copy that has no changes
+    /// or checks and is therefore left out of the plan.
+    /// </summary>
     public Phase When(bool condition) => condition ? this : new(Id, Description);
 
     public override string ToString() => $"{Id}: {Description}";

@@ -9,7 +9,10 @@ namespace EtcdHa.Core.Engine;
 /// <param name="StagingPath">The absolute path of the staging folder. The folder need not exist.</param>
 internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMember> Members, string StagingPath, EtcdPlanSettings Settings)
 {
-    /// <summary>The pool of pre-generated keys for steps on the workstation; null to generate keys on demand.</summary>
+    /// <summary>
+    /// A pool of pre-generated private keys for the certificates that the plan creates on the workstation. If null, each key is generated
+    /// when it is needed.
+    /// </summary>
     public KeyPool? Keys { get; init; }
 
     public MemberTarget Target(EtcdMember member, HostSession session)

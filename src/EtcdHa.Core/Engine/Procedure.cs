@@ -9,7 +9,7 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// <summary>The phases of the plan in the order in which they run. Phases that have nothing to do are left out.</summary>
     public IReadOnlyList<Phase> Phases { get; } = [.. Phases.Where(phase => phase.IsNeeded)];
 
-    /// <summary>Text that is shown between the summary and the phases, such as file diffs.</summary>
+    /// <summary>Extra text, such as file diffs, that is shown between the plan's summary and its list of changes.</summary>
     public string? Details { get; init; }
 
     /// <summary>
@@ -19,8 +19,8 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public IReadOnlyList<Failure> LeftOut { get; init; } = [];
 
     /// <summary>
-    /// A custom action that locks the hosts before the plan runs. If null, all reachable member hosts are locked, and they must be a
-    /// majority of the members.
+    /// A custom action that locks the hosts before the plan runs. If null, all reachable member hosts are locked, and the plan runs only if
+    /// a majority of the member hosts is reachable.
     /// </summary>
     public PhaseStep? Lock { get; init; }
 
@@ -35,7 +35,7 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
 
-    /// <summary>The parts of the plan whose verification runs even if the plan changes nothing.</summary>
+    /// <summary>The steps of the plan that run their checks even if the plan has nothing to change.</summary>
     public IReadOnlyList<Phase> AlwaysVerified => [.. Phases.Where(phase => phase.IsAlwaysVerified)];
 }
 
@@ -66,8 +66,8 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
     protected QuorumGuard QuorumGuard { get; } = context.NewQuorumGuard();
 
     /// <summary>
-    /// Inspects the cluster and lists the work that this procedure must do. Changes nothing. <see cref="Runner"/> calls this method twice:
-    /// once to ask the operator for confirmation, and again after it has locked the hosts.
+    /// Inspects the cluster and returns the plan of this operation, without changing anything. <see cref="Runner"/> calls this method
+    /// twice: first to show the plan to the user for confirmation, and again after the hosts are locked.
     /// </summary>
     public abstract Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken);
 

@@ -17,7 +17,9 @@ internal static class ProcedureText
 {
     private const string Indent = "      ";
 
-    /// <summary>Formats the plan for -WhatIf and the confirmation. Hosts with the same change share a line.</summary>
+    /// <summary>
+    /// Formats the plan as text for -WhatIf and the confirmation prompt. Hosts that get the same change are listed on one line.
+    /// </summary>
     public static string Plan(ProcedurePlan plan, ClusterContext context) => string.Join('\n', (string[])
     [
         plan.Summary + ".",

@@ -18,13 +18,13 @@ internal record RunEvents
     public Action<EtcdMember, Exception> HostFailed { get; init; } = (_, _) => { };
 
     /// <summary>
-    /// Reports that a cluster-wide check failed. The default callback throws the error. <see cref="Runner"/> sets a callback that records
-    /// the error and returns.
+    /// Reports the failure of a check that concerns the whole cluster instead of one host. By default, this callback throws the error.
+    /// <see cref="Runner"/> replaces it with a callback that records the error without throwing.
     /// </summary>
     public Action<Exception> Failed { get; init; } = ExceptionDispatchInfo.Throw;
 
     /// <summary>
-    /// Reports an error without stopping the operation. Use it for an error that running the operation again would not fix.
+    /// Reports an error and lets the operation continue. Use this callback for errors that a retry of the operation would not fix.
     /// </summary>
     public Action<Exception> Incomplete { get; init; } = ExceptionDispatchInfo.Throw;
 
@@ -32,8 +32,8 @@ internal record RunEvents
     public Action<object> Detail { get; init; } = _ => { };
 
     /// <summary>
-    /// Asks the operator to confirm a change to hosts on which etcd is running. Used by cmdlets that do not ask for confirmation of their
-    /// whole plan. The callback's argument is the text that describes the change.
+    /// Asks the operator to confirm a change to hosts on which etcd is running. The argument describes the change. Only cmdlets that do not
+    /// ask the operator to confirm their whole plan use this callback.
     /// </summary>
     public Func<string, Task<bool>> ConfirmDisruption { get; init; } = _ => Task.FromResult(true);
 

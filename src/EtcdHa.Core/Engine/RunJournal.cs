@@ -4,9 +4,9 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Locks the staging folder and the hosts before a command's first change, and records each phase in the staging folder's journal before
-/// the phase starts. Each host also has its own journal. If any journal shows that an earlier command was interrupted, a warning is
-/// written.
+/// Locks the staging folder and the hosts before a command makes its first change. Before each stage of the command starts, this class
+/// records the stage in the staging folder's journal. It also warns if that journal, or the journal on a host, shows that an earlier
+/// command was interrupted.
 /// </summary>
 internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposable
 {

@@ -4,9 +4,10 @@ using System.Globalization;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Executes a <see cref="Procedure"/> in this order: plan, check preconditions, confirm, lock, plan and check again, then apply and verify
-/// each phase. Execution stops at the first phase that fails. Resuming needs no special code, because the next execution plans from the
-/// state that the failed one left.
+/// Runs a cluster operation (a <see cref="Procedure"/>). The runner creates a plan, checks the preconditions, asks the user to confirm, and
+/// takes the locks. It then repeats the planning and the checks, and applies and verifies the parts of the plan in order. The runner stops
+/// at the first part that fails. Running a failed command again resumes the operation, because every plan starts from the cluster's current
+/// state.
 /// </summary>
 internal sealed class Runner
 {
@@ -37,8 +38,8 @@ internal sealed class Runner
             Incomplete = error => Add(new(error), stops: false),
             Detail = context.Events.Detail + _details.Enqueue,
 
-            // The runner inspects the cluster before and after it takes the locks, so the same warning can occur twice. Show each warning
-            // once.
+            // Show each warning only once. The cluster is inspected both before and after the hosts are locked, and both inspections can
+            // produce the same warning.
             Warning = text =>
             {
                 if (_warnings.TryAdd(text, true))
@@ -149,8 +150,8 @@ internal sealed class Runner
     private async Task<EtcdRunOutcome> RunLockedAsync(
         Procedure procedure, ProcedurePlan shown, RunJournal journal, CancellationToken cancellationToken)
     {
-        // Plan again now that the locks are held. The cluster may have changed while the confirmation prompt was open, or another command
-        // may have finished just before.
+        // Create the plan again now that the locks are held, because the first plan may be outdated. For example, another command may have
+        // changed the cluster while the confirmation prompt was open.
         if (await PlanAsync(procedure, cancellationToken) is not { } plan)
         {
             return EtcdRunOutcome.Refused;
@@ -218,7 +219,7 @@ internal sealed class Runner
         }
         catch (HostsFailedException) when (!_failures.IsEmpty)
         {
-            // Count the failure without reporting it, because the error of each failed host has already been reported.
+            // Record that the operation must stop, but report no further error. The error of each failed host has already been reported.
             Interlocked.Increment(ref _stopping);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)

@@ -9,15 +9,15 @@ namespace EtcdHa.Core.Engine;
 internal static class TopologyRecorder
 {
     /// <summary>
-    /// Applies a change to both saved copies of a topology, if they exist: the operator's file and the copy in the staging folder. All
-    /// other fields stay unchanged.
+    /// Updates fields of a topology in the two files that store it: the operator's topology file and the copy in the staging folder. A file
+    /// that does not exist is skipped.
     /// </summary>
     /// <param name="topology">The topology that the command works with.</param>
     /// <param name="stagingPath">The absolute path of the staging folder.</param>
-    /// <param name="change">Sets the fields to record. It is called once for each copy.</param>
-    /// <param name="warn">Receives a warning if the operator's file cannot be updated. The cluster has changed by then, so the command
-    /// continues.</param>
-    /// <returns>The topology with the change.</returns>
+    /// <param name="change">Returns a topology with the updated fields. It is called once for each file.</param>
+    /// <param name="warn">Receives a warning if the operator's topology file cannot be updated. This failure does not stop the command,
+    /// because the cluster has already been changed.</param>
+    /// <returns>The updated topology.</returns>
     /// <exception cref="EtcdStagingException">The staging folder cannot be written.</exception>
     public static EtcdTopology Record(
         EtcdTopology topology, string stagingPath, Func<EtcdTopology, EtcdTopology> change, Action<string> warn)

@@ -4,8 +4,9 @@ namespace EtcdHa.Core.Host;
 internal static class ChangeSummary
 {
     /// <summary>
-    /// Summarizes the changes of several steps as one value. Updated takes precedence, then Created, then any other change, such as
-    /// Restarted. Returns Unchanged if no step changed anything.
+    /// Combines the results of several installation steps into one status. The status is Updated if any step reports Updated. Failing that,
+    /// it is Created if any step reports Created. If the steps report only other changes, such as Restarted, the first of those is
+    /// returned. If no step changed anything, the status is Unchanged.
     /// </summary>
     public static EtcdChange Of(IEnumerable<EtcdStepResult> steps)
     {

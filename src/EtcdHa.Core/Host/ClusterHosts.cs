@@ -18,7 +18,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     private readonly ConcurrentDictionary<HostKey, EtcdMember> _redirects = new();
     private HostRun? _run;
 
-    /// <summary>The safety checks that protect the hosts while a command changes them; null for a read-only command.</summary>
+    /// <summary>The safety checks that decide whether the current command may change the hosts; null for a read-only command.</summary>
     public IHostGuard? Guard { get; set; }
 
     public ResolvedSshTarget TargetOf(EtcdMember member) => resolve(member);
@@ -59,8 +59,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>
-    /// Queries a host before the command starts its own work; returns null if the query fails. The error is saved and thrown by the next
-    /// <see cref="OpenAsync"/>, which avoids a second timeout or a second failed login.
+    /// Queries a host for the safety checks that precede a command, and returns null if the query fails. The query's error is saved, and
+    /// the next call to <see cref="OpenAsync"/> for that host throws it without connecting. This avoids a second timeout or a second failed
+    /// login.
     /// </summary>
     public async Task<T?> InspectAsync<T>(EtcdMember member, HostQuery<T> query, CancellationToken cancellationToken)
         where T : class
@@ -90,7 +91,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     public bool IsConnected(EtcdMember member)
         => _sessions.TryGetValue(KeyOf(member), out Lazy<Task<HostSession>>? session) && session.Value.IsCompletedSuccessfully;
 
-    /// <summary>Runs a short script that changes every connected host. A host whose connection has been lost is skipped.</summary>
+    /// <summary>
+    /// Runs a short script on every connected host, with permission to make changes. A host whose SSH connection has been lost is skipped.
+    /// </summary>
     public Task ChangeConnectedAsync(string what, string script, CancellationToken cancellationToken)
         => Task.WhenAll(Open.Select(async session =>
         {
@@ -104,8 +107,11 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
             }
         }));
 
-    /// <summary>Returns a transport that shares the host's SSH login, to tunnel to ports that only the host can reach.</summary>
-    /// <exception cref="EtcdSshException">The same errors as <see cref="OpenAsync"/>.</exception>
+    /// <summary>
+    /// Returns an SSH connection to a member's host, for tunneling to ports that only that host can reach. The connection reuses the
+    /// existing SSH login.
+    /// </summary>
+    /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     public Task<ISshTransport> ConnectAsync(EtcdMember member, CancellationToken cancellationToken)
         => connector.ConnectAsync(resolve(member), cancellationToken);
 
@@ -144,9 +150,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>
-    /// Switches a member's SSH connection after the member's name, address or SSH target has changed. From then on,
-    /// <paramref name="before"/> and <paramref name="after"/> share one connection. That connection uses the SSH settings of
-    /// <paramref name="after"/>, because the old address may no longer work.
+    /// Updates a member's SSH connection after the member's name, address or SSH target has changed. Afterwards, the old definition of the
+    /// member (<paramref name="before"/>) and the new one (<paramref name="after"/>) share one connection. That connection uses the new SSH
+    /// settings, because the old address may no longer work.
     /// </summary>
     public async Task RedirectAsync(EtcdMember before, EtcdMember after)
     {

@@ -14,8 +14,9 @@ internal static partial class EtcdLog
 {
     private const int MaximumLines = 2;
 
-    // Prints the end of etcd's two newest container logs. The second log is included because a container that has just started has logged
-    // little. Logs that have not changed for 10 minutes are skipped, because they do not explain a current failure.
+    // A script that prints the last lines of etcd's two newest container log files. The older file is included because a container that has
+    // just restarted has logged little. Files that have not changed for 10 minutes are skipped, because they do not explain a current
+    // failure.
     private const string Script = """
         date '+log-time|%s'
         find -L /var/log/pods -path '*/etcd/*.log' -mmin -10 2>/dev/null | xargs -r ls -1tr 2>/dev/null | tail -n 2 |
@@ -52,7 +53,10 @@ internal static partial class EtcdLog
         }
     }
 
-    /// <summary>Returns the lines whose container runtime timestamp is at or after a time.</summary>
+    /// <summary>
+    /// Returns the lines of etcd's container log that were written at or after the given time. The time of a line is the timestamp that the
+    /// container runtime added.
+    /// </summary>
     public static IEnumerable<string> Since(IEnumerable<string> lines, DateTimeOffset time) => lines.Where(line
         => DateTimeOffset.TryParse(
             Cri().IsMatch(line) ? line.Split(' ', 2)[0] : Json(line)?.GetValueOrDefault("time"), CultureInfo.InvariantCulture,
@@ -116,7 +120,8 @@ internal static partial class EtcdLog
     [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\S+ (?:stdout|stderr) [FP] ")]
     private static partial Regex Cri();
 
-    // The errors that Go's flag package prints before the usage text.
+    // Matches the error that etcd logs for an invalid command-line flag. Go's flag package prints this error, followed by etcd's usage
+    // text.
     [GeneratedRegex("^(flag provided but not defined|flag needs an argument|invalid (boolean )?value )")]
     private static partial Regex FlagError();
 

@@ -48,7 +48,8 @@ internal sealed record EtcdProcess(
     public bool HoldsOtherData { get; init; }
 
     /// <summary>
-    /// A query that returns as soon as any etcd process exists on the host, or after two seconds. It only waits and verifies nothing.
+    /// A host query that waits up to two seconds for any etcd process to appear on the host. The query does not report whether a process
+    /// appeared.
     /// </summary>
     public static HostQuery WaitForAny { get; } = new(PosixShell.Uptime + """
         uptime

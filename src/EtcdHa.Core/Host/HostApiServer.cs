@@ -9,14 +9,15 @@ namespace EtcdHa.Core.Host;
 /// <summary>The state of the API server on a control plane host.</summary>
 /// <param name="Manifest">The etcd settings in the API server's manifest; null if there is no manifest or it has no etcd settings.</param>
 /// <param name="Text">The manifest's text.</param>
-/// <param name="Processes">The API server processes in the host's network namespace, with their etcd endpoints. Processes in other
-/// namespaces belong to tenant pods.</param>
-/// <param name="IsKubeletRunning">Whether the kubelet service is running. A manifest has no effect otherwise.</param>
+/// <param name="Processes">The API server processes that run in the host's network namespace, with their etcd endpoints. API servers in
+/// other network namespaces are skipped, because they are ordinary workload pods.</param>
+/// <param name="IsKubeletRunning">Whether the kubelet service is running. Without a running kubelet, a change to the manifest has no
+/// effect.</param>
 internal sealed record HostApiServer(
     ApiServerManifest? Manifest, string Text, PathState File, IReadOnlyList<ApiServerProcess> Processes, bool IsKubeletRunning)
 {
-    // Of each API server's command line, the script prints only the --etcd-servers flag, so that no other argument is sent to the
-    // workstation.
+    // A script that prints the API server's manifest and lists the running API server processes. From the command line of each process, the
+    // script prints only the --etcd-servers flag. The other arguments are not sent to the workstation.
     private const string Script = """
         ! [ -f /etc/kubernetes/manifests/kube-apiserver.yaml ] ||
             printf 'manifest|%s\n' "$(head -c 262144 /etc/kubernetes/manifests/kube-apiserver.yaml | base64 -w0)"

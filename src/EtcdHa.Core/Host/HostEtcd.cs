@@ -40,7 +40,7 @@ internal sealed record HostEtcd(
     /// <summary>Whether the host has no etcd process, no etcd manifest and no etcd data.</summary>
     public bool IsEmpty => !MayRun && Data.Owner == EtcdDataOwner.None;
 
-    /// <summary>The contents of the manifest's volumes.</summary>
+    /// <summary>Information about the host directories and files that the member's manifest mounts as volumes.</summary>
     public ManifestVolumes Volumes { get; init; } = ManifestVolumes.None;
 
     /// <summary>A file system that should hold the member's data but is not mounted; null if there is no such file system.</summary>
@@ -49,12 +49,18 @@ internal sealed record HostEtcd(
     /// <summary>The kubeconfig of a kubelet that belongs to a Kubernetes cluster; null when the kubelet has none.</summary>
     public string? Kubeconfig { get; init; }
 
-    /// <summary>The settings of the running etcd, or else of the manifest; null if the host has neither. Paths are host paths.</summary>
+    /// <summary>
+    /// The settings of the running etcd process. If etcd is not running, the settings in its manifest; null if there is no manifest either.
+    /// Paths in the settings refer to the host's file system, not the container's.
+    /// </summary>
     public EtcdCommandLine? Settings => Own is not [{ } etcd, ..] ? NextStart
         : Pod is { } pod ? etcd.Settings.OnHost(pod.Volumes)
         : etcd.Settings;
 
-    /// <summary>The settings that the manifest starts etcd with; null if there is no valid manifest. Paths are host paths.</summary>
+    /// <summary>
+    /// The settings with which the manifest on the host would start etcd; null if the host has no valid manifest. Paths in the settings
+    /// refer to the host's file system, not the container's.
+    /// </summary>
     public EtcdCommandLine? NextStart => Pod is { } pod ? pod.Settings(Volumes.ConfigLines[pod.ConfigFile ?? ""]) : null;
 
     /// <summary>

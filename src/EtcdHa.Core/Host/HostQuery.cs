@@ -5,25 +5,27 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// A read-only query to a host. Several queries can run in one SSH round trip. A query that several others depend on runs only once.
+/// A read-only query to a host. Several queries can run in one SSH round trip. If several queries depend on the same query, that query runs
+/// only once.
 /// </summary>
-/// <param name="Script">A shell script that prints lines for a <see cref="RemoteAnswer"/>. The script may rely on
-/// <see cref="StatScript.Identity"/>, but on no other script.</param>
+/// <param name="Script">A shell script whose output is parsed as a <see cref="RemoteAnswer"/>. The script may use the shell variables and
+/// functions that <see cref="StatScript.Identity"/> defines, but not those of any other script.</param>
 internal record HostQuery(string Script)
 {
-    /// <summary>The separator line that precedes the output of each script.</summary>
+    /// <summary>When several query scripts run on a host in one batch, this line is printed before the output of each script.</summary>
     public const string Part = "part|";
 
     /// <summary>The paths and systemd units to inspect on the host. The results are in <see cref="HostAnswer.State"/>.</summary>
     public IReadOnlyList<HostStep> Steps { get; init; } = [];
 
-    /// <summary>The other queries whose results are needed to parse this query's result.</summary>
+    /// <summary>The queries that this query depends on. Their results are needed to parse the result of this query.</summary>
     public IReadOnlyList<HostQuery> Needs { get; init; } = [];
 
     public IEnumerable<HostQuery> WithNeeds => Needs.SelectMany(need => need.WithNeeds).Append(this);
 
-    /// <summary>Joins several scripts into one, each in its own subshell.</summary>
-    /// <param name="mayFail">Whether the other scripts continue if one fails. The failed script's output is then incomplete.</param>
+    /// <summary>Joins several shell scripts into one script, which runs each of them in a separate subshell.</summary>
+    /// <param name="mayFail">Whether the remaining scripts still run after one script fails. The output of the failed script is then
+    /// incomplete.</param>
     public static string Join(IEnumerable<string> scripts, bool mayFail)
         => string.Concat(scripts.Where(s => s.Length > 0).Distinct()
             .Select(s => $"echo '{Part}'\n(\n{s.TrimEnd('\n')}\n){(mayFail ? " || :" : "")}\n"));
@@ -32,15 +34,15 @@ internal record HostQuery(string Script)
 /// <summary>A read-only script to run on a host, with the function that parses the script's output into a value.</summary>
 internal sealed record HostQuery<T>(string Script, Func<HostAnswer, T> Read) : HostQuery(Script);
 
-/// <summary>A host's response to one round trip of queries.</summary>
+/// <summary>A host's response to a batch of read-only queries that were sent in one SSH round trip.</summary>
 internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(State.Host, Text)
 {
     /// <summary>The output of each query script that ran on the host, keyed by the script's text.</summary>
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Returns a copy of this response that also contains data from an earlier response of the same host. The added data is the state of
-    /// paths and systemd units, and the output of the given scripts.
+    /// Returns a copy of this host response, merged with an earlier response from the same host. The copy gets the earlier response's
+    /// states of paths and systemd units, and its output of the given scripts.
     /// </summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
     {

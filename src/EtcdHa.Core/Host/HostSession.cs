@@ -10,8 +10,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// A session with one member's host. It queries the host, changes it under the host's lock, and retries after a dropped connection
-/// (<see cref="ReconnectPolicy"/>).
+/// An SSH session with one member's host. The session runs queries and changes on the host, and holds the host's lock while it makes
+/// changes. After a dropped connection, the session retries according to <see cref="ReconnectPolicy"/>.
 /// </summary>
 internal sealed class HostSession(HostLink link, ResolvedSshTarget target, ReconnectPolicy policy, OperationLog log) : IAsyncDisposable
 {
@@ -52,8 +52,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     }
 
     /// <summary>
-    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this session. Calling the method again for the same
-    /// cmdlet keeps the existing host lock.
+    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this session. A second call for the same cmdlet does
+    /// nothing, so a host lock that the cmdlet already holds is kept.
     /// </summary>
     public void Begin(HostRun run)
     {
@@ -64,7 +64,9 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         }
     }
 
-    /// <summary>Inspects the paths and units that the steps refer to.</summary>
+    /// <summary>
+    /// Returns the current state, on the host, of the files, directories and systemd units that the given steps would change.
+    /// </summary>
     public async Task<HostState> ObserveAsync(IReadOnlyList<HostStep> steps, CancellationToken cancellationToken)
         => (await QueryAsync([new HostQuery("") { Steps = steps }], cancellationToken)).State;
 
@@ -72,9 +74,9 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         => (await QueryAsync([query], cancellationToken)).Of(query);
 
     /// <summary>Runs several queries on the host in one SSH round trip.</summary>
-    /// <param name="mayFail">Whether the remaining queries continue if one fails.</param>
-    /// <param name="known">An earlier response from the host that is still valid. Its results are reused. If it covers all queries, the
-    /// host is not contacted.</param>
+    /// <param name="mayFail">Whether the remaining queries still run after one query has failed.</param>
+    /// <param name="known">An earlier response from the host that is still valid. Query results in this response are reused. If the
+    /// response has the results of all queries, the host is not contacted.</param>
     /// <exception cref="EtcdSudoException">The queries need root, and sudo refused.</exception>
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public async Task<HostAnswer> QueryAsync(
@@ -99,11 +101,12 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     }
 
     /// <summary>
-    /// Applies the directory and file changes, if there are any. Units are not changed. A failure never leaves a partial file at its final
-    /// path, and the temporary directory is removed. After a dropped connection, that cleanup happens once one of a few reconnection
-    /// attempts succeeds.
+    /// Applies the given file and directory changes to the host. Changes to systemd units are skipped. Files are uploaded to a temporary
+    /// directory and then renamed, so a failure never leaves a partial file at its final path. The temporary directory is removed even
+    /// after a failure. If the connection drops, the method makes a few attempts to reconnect and remove that directory.
     /// </summary>
-    /// <param name="cancellationToken">Cancels the transfer. It does not interrupt the renames that follow a complete transfer.</param>
+    /// <param name="cancellationToken">Cancels the upload. Once the upload is complete, the files are renamed even if cancellation is
+    /// requested.</param>
     /// <exception cref="EtcdHostException"><c>HostDiskFull</c>, <c>HostFileSystemReadOnly</c>, <c>HostFileSystemMismatch</c>.</exception>
     public async Task PlaceAsync(IReadOnlyList<StepChange> changes, HostState state, CancellationToken cancellationToken)
     {
@@ -134,8 +137,9 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     public Task ReleaseLockAsync() => _lock?.ReleaseAsync() ?? Task.CompletedTask;
 
     /// <summary>
-    /// If the last query showed that an earlier EtcdHa command was interrupted on this host, writes a warning and removes that command's
-    /// temporary files. Call this method if the current command has nothing to change on the host.
+    /// Cleans up after an earlier EtcdHa command that was interrupted on this host: writes a warning and removes that command's temporary
+    /// files. Does nothing unless this session's most recent query found such a command. Call this method if the current command has
+    /// nothing to change on the host.
     /// </summary>
     public Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
         => _lock is not null && _openRun is { Length: > 0 }
@@ -182,8 +186,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         _lock?.RecordChangeCounter(answer);
         _openRun = answer.Value("open");
 
-        // Cache each script's output for later queries, but only if the output is certainly complete. It is complete if no script was
-        // allowed to fail and the response has exactly one part per script.
+        // Keep each script's output so that later queries can reuse it, but only if the output is certainly complete. The output counts as
+        // complete if mayFail is false and the host's response has exactly one section for each script.
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
         return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {

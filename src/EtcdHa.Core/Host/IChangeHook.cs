@@ -4,12 +4,14 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// A hook that is called before and after each batch of changes. A batch is one round trip. Throwing an exception rejects the batch.
+/// A hook that is called before and after each batch of changes to a host. A batch is the set of changes that are applied in one SSH round
+/// trip. The hook can prevent a batch by throwing an exception.
 /// </summary>
 internal interface IChangeHook
 {
     /// <summary>
-    /// Additional host queries that this hook needs. They are sent in the same round trip as the installation step's own queries.
+    /// The host queries whose results this hook needs. To save an SSH round trip, they are sent together with the queries of the
+    /// installation step that calls the hook.
     /// </summary>
     IEnumerable<HostQuery> Queries => [];
 
@@ -27,22 +29,22 @@ internal interface IChangeHook
 }
 
 /// <summary>
-/// The settings that are passed to one installation step on a host. Examples of steps are copying files and configuring the kubelet. The
-/// settings include the log, and an optional hook that is called before and after the step's changes.
+/// The settings for one installation step on a host, such as copying files or configuring the kubelet. They include the log that the step
+/// writes to, and an optional hook that is called before and after the step changes the host.
 /// </summary>
 internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
 {
     public TimeSpan KubeletTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether the caller waits for etcd to become healthy after the installation step. If true, the step does not check that the kubelet
-    /// keeps running, because a healthy etcd already shows that the kubelet works.
+    /// Whether the caller will wait for etcd to become healthy after the kubelet is configured. If true, EtcdHa skips its separate check
+    /// that the kubelet keeps running, because a healthy etcd proves that the kubelet works.
     /// </summary>
     public bool EtcdVerifiesKubelet { get; init; }
 
     /// <summary>
-    /// An optional callback that is called when an installation step has made its last change and is waiting for that change to take
-    /// effect. The caller can use the waiting time to start other work.
+    /// An optional callback that lets the caller start other work while an installation step is only waiting. The step calls it after
+    /// making its last change on the host, while waiting for that change to take effect.
     /// </summary>
     public Action? OnWaiting { get; init; }
 
@@ -50,14 +52,14 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UtcNow;
 
     /// <summary>
-    /// A cached response from the host to an earlier query; null if there is none. The response is still valid, because the host has stayed
-    /// locked and unchanged since that query.
+    /// The host's response to an earlier query, which can be reused instead of querying again; null if there is none. The response is still
+    /// valid, because the host has stayed locked and unchanged since that query.
     /// </summary>
     public HostAnswer? CachedAnswer { get; init; }
 
     /// <summary>
-    /// Queries the host for an installation step. If a <see cref="Hook"/> is set, its additional queries run in the same SSH round trip,
-    /// and it also receives the host's response.
+    /// Runs the host queries of an installation step. If a <see cref="Hook"/> is set, the hook's queries are sent in the same SSH round
+    /// trip, and the host's response is also passed to the hook.
     /// </summary>
     public async Task<HostAnswer> ObserveAsync(HostSession session, IEnumerable<HostQuery> queries, CancellationToken cancellationToken)
     {

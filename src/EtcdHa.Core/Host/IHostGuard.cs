@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// The safety checks that run when a command uses its SSH sessions. The checks block hosts that belong to another cluster. They run again
-/// after the command has locked the hosts.
+/// Safety checks that keep a cmdlet from working on a host that belongs to another cluster. The checks run when the cmdlet uses its SSH
+/// sessions to the hosts, and again after the cmdlet has locked the hosts.
 /// </summary>
 internal interface IHostGuard
 {

@@ -7,9 +7,10 @@ namespace EtcdHa.Core.Host;
 /// <param name="Texts">The contents of the requested files, by path. Missing files and files over 64 KiB are omitted.</param>
 internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostEtcd Etcd, IReadOnlyDictionary<string, string> Texts)
 {
-    // Defines a shell function that prints a text file of up to 64 KiB; EtcdHa writes no larger file. Symbolic links are skipped, because a
-    // link could point to a private key, which would then be displayed and saved. Files in the SSH user's home are read as that user, not
-    // as root, because the user could replace a file with a link just after the test for links.
+    // Defines a shell function that prints a text file of up to 64 KiB; EtcdHa writes no larger file. The function skips symbolic links,
+    // because a link could point to a private key, which EtcdHa would then display and save. The SSH user could still replace a file in
+    // their home directory with a link just after the function has tested it. The function therefore reads such files as that user, not as
+    // root.
     private const string TextFunction = """
         text() {
             case $1 in '~/'*) p=$home/${1#'~/'} as=as_user ;; *) p=$1 as= ;; esac

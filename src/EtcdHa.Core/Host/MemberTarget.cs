@@ -7,7 +7,7 @@ namespace EtcdHa.Core.Host;
 /// <param name="StagingPath">The absolute path of the staging folder, which does not have to exist.</param>
 internal record MemberTarget(EtcdTopology Topology, EtcdMember Member, string HostName, string StagingPath)
 {
-    /// <summary>The options that the operator specified in addition to the topology.</summary>
+    /// <summary>The installation options that come from the cmdlet's parameters instead of from the topology.</summary>
     public EtcdPlanSettings Settings { get; init; } = new();
 
     public KubeletOptions Kubelet => KubeletOptions.Of(Topology, Member);

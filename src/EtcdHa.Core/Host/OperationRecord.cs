@@ -11,11 +11,13 @@ internal enum OperationKind
     MemberChange,
 }
 
-/// <summary>Records on the hosts that an operation has started, so that every workstation knows about it. A record is a file that holds
-/// the command which finishes the operation. A restore has its own record, <see cref="RestoreRecord"/>.</summary>
+/// <summary>
+/// Marks a multi-step operation as unfinished by writing a file on each host, so that every workstation can detect an interrupted
+/// operation. The file contains the command that finishes the operation. Restores use <see cref="RestoreRecord"/> instead.
+/// </summary>
 /// <remarks>
-/// A host that is unreachable when the operation finishes keeps an outdated record. A record is therefore trusted only while the cluster's
-/// state also shows that the operation is unfinished.
+/// If a host is unreachable when the operation finishes, its file is not deleted. A file is therefore trusted only if the state of the
+/// cluster confirms that the operation is unfinished.
 /// </remarks>
 internal static class OperationRecord
 {

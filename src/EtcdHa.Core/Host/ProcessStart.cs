@@ -4,7 +4,8 @@ using EtcdHa.Core.Documents.Steps;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Queries the start times of processes on a host. They matter because etcd and API servers read their trusted CAs only at startup.
+/// Queries the start times of processes on a host. etcd and API servers read their CA file only at startup, so the start time shows whether
+/// a process has loaded the current CA file.
 /// </summary>
 internal static class ProcessStart
 {

@@ -30,10 +30,10 @@ internal static class ClientCertificateFiles
     }
 
     /// <summary>
-    /// Reads the CA certificate, client certificate and key for connecting to etcd. A path that is null defaults to the file in the staging
-    /// folder. If the healthcheck client's key is missing there but the CA key is present, a temporary client certificate is issued
-    /// instead. No temporary certificate replaces the API server's client certificate, because the caller wants to test that exact
-    /// certificate.
+    /// Reads the CA certificate, client certificate and key for connecting to etcd. Each path that is null defaults to the corresponding
+    /// file in the staging folder. If the staging folder has the CA key but not the healthcheck client's key, the method issues a temporary
+    /// client certificate instead. The method never does so for the API server's client certificate, because the caller wants to test that
+    /// exact certificate.
     /// </summary>
     /// <param name="caPath">The CA certificate; null for the CA in the staging folder.</param>
     /// <param name="certificatePath">The client certificate; null for the member's staged certificate.</param>

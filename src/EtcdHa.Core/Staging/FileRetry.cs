@@ -1,7 +1,9 @@
 namespace EtcdHa.Core.Staging;
 
-/// <summary>File operations that wait up to five seconds for a file that another process has open. On Windows, a virus scanner, a
-/// sync client or a metrics collector blocks renaming and deleting for as long as it reads the file.</summary>
+/// <summary>
+/// File operations that are retried for up to five seconds if another process has the file open. On Windows, a file cannot be renamed or
+/// deleted while a virus scanner, a sync client or a metrics collector is reading it.
+/// </summary>
 internal static class FileRetry
 {
     internal const int Attempts = 51;
@@ -10,8 +12,10 @@ internal static class FileRetry
     /// <summary>Renames a file. The file keeps its own permissions.</summary>
     public static void Move(string source, string target, bool overwrite = false) => Run(() => File.Move(source, target, overwrite));
 
-    /// <summary>Renames a file over another one. On Windows, the result may have the permissions of the old file, so do not use this
-    /// method for secrets.</summary>
+    /// <summary>
+    /// Renames the source file to the target path, replacing any existing target file. On Windows, the renamed file may get the permissions
+    /// of the file that it replaced, so do not use this method for secrets.
+    /// </summary>
     public static void Replace(string source, string target) => Run(() =>
     {
         try
@@ -20,8 +24,8 @@ internal static class FileRetry
         }
         catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows() && File.Exists(target))
         {
-            // Fall back to File.Replace, which works even while a reader has the target open with FileShare.Delete. Give it a backup file
-            // name, because otherwise a failure could lose the target's old content.
+            // The rename failed, so fall back to File.Replace, which works even while a reader has the target open with FileShare.Delete.
+            // Pass a backup file name to File.Replace, because without one a failure could lose the target's old content.
             string old = source + ".old.tmp";
             File.Replace(source, target, old, ignoreMetadataErrors: true);
             TryDelete(old);

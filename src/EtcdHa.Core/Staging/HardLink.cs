@@ -4,17 +4,18 @@ using System.Text;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Creates hard links. On Unix, a hard link is the only way to give a finished file its name without overwriting an existing file.
-/// <c>File.Move</c> checks and renames in two steps, so two concurrent cmdlets could overwrite each other's file.
+/// Creates hard links. On Unix, EtcdHa uses a hard link to give a temporary file its final name, because creating a link fails if the name
+/// is taken. <c>File.Move</c> is not safe for this purpose: it checks the name and renames the file in two separate steps, so concurrent
+/// cmdlets could overwrite each other's file.
 /// </summary>
 internal static class HardLink
 {
     private const int Exists = 17; // EEXIST, on Linux and macOS
 
     /// <summary>Creates a hard link to an existing file.</summary>
-    /// <returns>False if no link was created: the file system has no hard links, or the platform is Windows. Windows needs no link, because
-    /// a rename there never overwrites a file.</returns>
-    /// <exception cref="IOException">A file with that name already exists.</exception>
+    /// <returns>True if the link was created. False on Windows, and on a file system that does not support hard links. On Windows, the
+    /// caller can safely rename the file instead, because a rename there never overwrites a file.</returns>
+    /// <exception cref="IOException">A file already exists at the path <paramref name="name"/>.</exception>
     public static bool TryCreate(string existing, string name)
     {
         if (OperatingSystem.IsWindows())

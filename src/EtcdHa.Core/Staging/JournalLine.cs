@@ -26,7 +26,7 @@ internal sealed record JournalLine
     public string? Cluster { get; init; }
     public string? Plan { get; init; }
 
-    /// <summary>The step's number in the plan. Set only on lines about a step.</summary>
+    /// <summary>The number of the plan step that this journal line records; null if the line is not about a plan step.</summary>
     public int? Number { get; init; }
 
     /// <summary>The host that the plan step changes; null for the workstation.</summary>
@@ -34,7 +34,7 @@ internal sealed record JournalLine
 
     public string? Action { get; init; }
 
-    /// <summary>The outcome of a plan step, or of the whole cmdlet execution, that has ended.</summary>
+    /// <summary>How the plan step or the cmdlet execution ended. Set only on journal lines that record such an end.</summary>
     public string? Outcome { get; init; }
 
     public string Write() => JsonSerializer.Serialize(this, Options);

@@ -1,9 +1,11 @@
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Waits for keys that are generated on the thread pool, and disposes of unused keys.</summary>
+/// <summary>
+/// Waits for tasks that generate private keys on the thread pool. Disposes of the generated keys if the wait fails or is cancelled.
+/// </summary>
 internal static class KeyGeneration
 {
-    // If one task fails, the results of the other tasks must be disposed of, because they hold private keys.
+    // Waits for all key generation tasks. If any task fails, disposes of the private keys that the other tasks generated.
     public static async Task<T[]> AllOrNone<T>(IEnumerable<Task<T>> making)
         where T : IDisposable
     {
@@ -23,7 +25,8 @@ internal static class KeyGeneration
         }
     }
 
-    // Key generation cannot be interrupted. On cancellation, return immediately and dispose of the keys when they are ready.
+    // Waits for a task that generates private keys. The task itself cannot be interrupted. If the wait is cancelled, the method stops
+    // waiting at once, and the keys are disposed of when the task finishes.
     public static async Task<T[]> OrDispose<T>(this Task<T[]> making, CancellationToken cancellationToken)
         where T : IDisposable
     {

@@ -14,8 +14,8 @@ internal static class RecordedFields
         => RecordedSettings.Apply(StagedTopology.Resolve(FromFile(topology, stagingPath), stagingPath), stagingPath);
 
     /// <summary>
-    /// Returns the topology with the cluster ID, token and CA key host from its topology file, if that file still describes the same
-    /// cluster.
+    /// Returns the in-memory topology, updated with three values from its topology file: the cluster ID, the initial-cluster-token and the
+    /// host of the CA key. Nothing is updated if the file now describes a different cluster.
     /// </summary>
     public static EtcdTopology FromFile(EtcdTopology topology, string stagingPath)
     {
@@ -29,8 +29,8 @@ internal static class RecordedFields
             CaKeyHost = StagedTopology.WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
         };
 
-        // If the in-memory topology and the staging folder have the same cluster ID, keep that ID even if the topology file has another. In
-        // that case the file is outdated, because an earlier cmdlet could not update it.
+        // Keep the in-memory cluster ID if the topology file or the staging folder confirms it. If only the staging folder confirms it, the
+        // topology file is outdated, because an earlier cmdlet could not write that file.
         if (file.ClusterId == topology.ClusterId
             || (topology.ClusterId is not null && TopologyStore.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId is { } id
                 && id == topology.ClusterId))

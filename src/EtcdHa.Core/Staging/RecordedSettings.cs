@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Staging;
 internal static class RecordedSettings
 {
     /// <summary>
-    /// Returns the topology with the control plane hosts and backup schedule from its topology file. Settings that the file lacks come from
-    /// the copy in the staging folder.
+    /// Returns the in-memory topology, updated with the control plane hosts and the backup schedule from its topology file. If the file
+    /// lacks one of these settings, the setting is read from the topology copy in the staging folder.
     /// </summary>
     /// <param name="stagingPath">The staging folder. It need not exist.</param>
     public static EtcdTopology Apply(EtcdTopology topology, string stagingPath)

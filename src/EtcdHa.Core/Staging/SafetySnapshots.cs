@@ -24,7 +24,7 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
         return Path.Combine(folder.Path, name);
     }
 
-    /// <summary>Deletes the oldest snapshots.</summary>
+    /// <summary>Deletes the oldest safety snapshots from the staging folder, so that at most <see cref="Kept"/> remain.</summary>
     /// <param name="verified">The snapshot that was just saved and verified. This snapshot is kept regardless of its timestamp.</param>
     /// <returns>The deleted files.</returns>
     public IReadOnlyList<string> Prune(string verified)

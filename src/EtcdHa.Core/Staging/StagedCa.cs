@@ -49,10 +49,14 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
         return Describe(new Pair(made.Pem, HasKey: true), EtcdChange.Created) with { Topology = topology };
     }
 
-    /// <exception cref="EtcdCertificateException"><c>CaNotFound</c>, or the staged CA is invalid.</exception>
+    /// <summary>Reads and validates the CA in the staging folder.</summary>
+    /// <exception cref="EtcdCertificateException">The staging folder has no CA (<c>CaNotFound</c>), or the CA is invalid.</exception>
     public EtcdCertificateAuthority Read(DateTimeOffset now) => Describe(ReadPair(now), EtcdChange.Unchanged);
 
-    /// <summary>Returns the staged CA; null if the folder has neither a CA nor any member certificate.</summary>
+    /// <summary>
+    /// Returns the CA in the staging folder. Returns null if the folder has no CA and no member certificates. Throws if the folder has
+    /// member certificates but no CA.
+    /// </summary>
     public EtcdCertificateAuthority? Find(DateTimeOffset now) => folder.HasCertificates ? Read(now) : null;
 
     /// <summary>
@@ -180,8 +184,9 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     private static void RequirePem(string path, byte[] bytes)
     {
-        // Detect two formats that must be converted to PEM first. Binary DER files always start with the byte 0x30. PKCS#7 bundles from
-        // Windows need a separate check, because they can be text that is labeled as a certificate.
+        // Detect CA certificate files in DER or PKCS#7 format, which the user must convert to PEM before importing them. A DER file always
+        // starts with the byte 0x30. PKCS#7 needs its own check, because Windows can export a PKCS#7 bundle as text with the PEM label of
+        // an ordinary certificate.
         X509ContentType type = TypeOf(bytes);
         bool isBinary = bytes is [0x30, ..];
         if (!isBinary && type != X509ContentType.Pkcs7)

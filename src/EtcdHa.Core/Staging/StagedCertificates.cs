@@ -11,14 +11,15 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     private readonly StagingFiles _files = folder.Files;
 
     /// <summary>
-    /// Issues the member's missing certificates in the staging folder, and copies the CA certificate next to them. All existing files are
-    /// checked first. Nothing is written if that check fails, or after cancellation. Keys are generated in parallel on the thread pool,
-    /// never on the caller's thread. Safe to call for several members concurrently.
+    /// Issues the member's missing certificates in the staging folder, and copies the CA certificate next to them. The existing files are
+    /// validated first. No file is written if the validation fails or the call has been canceled. Keys are generated in parallel on the
+    /// thread pool, never on the caller's thread. This method can be called for several members concurrently.
     /// </summary>
     /// <remarks>
-    /// A key is written before its certificate. If the cmdlet is interrupted between the two writes, the next call issues the certificate
-    /// for the existing key, whereas kubeadm would stop with an error. No key is lost or replaced unless requested. An interrupted
-    /// replacement leaves an old certificate next to a new key. The next call reports that mismatch and requires an explicit replacement.
+    /// Each key is written before its certificate. If the cmdlet is interrupted between the two writes, the next call issues the
+    /// certificate for the existing key. (kubeadm would stop with an error.) An existing key is replaced only if
+    /// <paramref name="replacement"/> requests that. If the cmdlet is interrupted while it replaces a key, the old certificate does not
+    /// match the new key. The next call reports the mismatch, and the user must request the replacement again.
     /// </remarks>
     /// <returns>The member's certificate set, with status Created if none of the four certificates existed, Unchanged if all were valid,
     /// and otherwise Updated. Each certificate also has its own status.</returns>
@@ -38,8 +39,9 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Lists the missing certificates that <see cref="EnsureAsync"/> would issue, without writing anything. Throws the same errors as that
-    /// method, with one exception: a private key may be missing from the staging folder, because the host still has the key.
+    /// Lists the missing certificates that <see cref="EnsureAsync"/> would issue, without writing anything. This method throws the same
+    /// errors as <see cref="EnsureAsync"/>. However, it accepts a certificate whose private key is no longer in the staging folder, because
+    /// the member's host still has that key.
     /// </summary>
     /// <returns>The certificates' base names, such as <c>etcd/server</c>, in kubeadm's order. <see cref="KubeadmCertificates.CaName"/>
     /// comes first if the member has no copy of the CA certificate.</returns>
@@ -73,7 +75,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
         }
     }
 
-    /// <summary>Whether all four certificates exist and are valid.</summary>
+    /// <summary>Whether all four leaf certificates of the member exist in the staging folder and are valid.</summary>
     public bool AreValid
         => folder.MissingCertificates(member).Count == 0 && Inspect(folder.Ca.ReadPair(now)).All(leaf => leaf.IsValid);
 
@@ -81,8 +83,8 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     /// Returns the member's four certificates from the staging folder. Returns null if a certificate is missing, and throws if a
     /// certificate is invalid.
     /// </summary>
-    /// <param name="imported">The certificates that were just imported. They keep their status in the result. The other certificates get
-    /// the status Unchanged.</param>
+    /// <param name="imported">The member's certificates that the cmdlet has just imported. They are returned with the status of the import,
+    /// such as Created. The member's remaining certificates are returned with the status Unchanged.</param>
     /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>, or the CA is missing or invalid.</exception>
     public EtcdCertificateSet? Find(IEnumerable<EtcdCertificate> imported)
     {

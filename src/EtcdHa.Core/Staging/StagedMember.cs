@@ -6,7 +6,7 @@ using EtcdHa.Core.Host.Certificates;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>Reads the staged files of one member.</summary>
+/// <summary>Reads one member's certificates, private keys and kubeadm configuration from the staging folder.</summary>
 internal static class StagedMember
 {
     /// <summary>Reads all files that are copied to a member's host.</summary>
@@ -26,8 +26,8 @@ internal static class StagedMember
     }
 
     /// <summary>
-    /// Lists the files that a plan copies to a member's host. Keys that were removed from the staging folder are omitted: the host already
-    /// has them and keeps them.
+    /// Lists the certificate and key files that a plan copies to a member's host. If the member's private keys were removed from the
+    /// staging folder, they are not listed, and the host keeps the keys that it already has.
     /// </summary>
     public static IEnumerable<string> PlannedFiles(StagingFolder folder, EtcdMember member, bool includeCaKey)
     {

@@ -9,16 +9,16 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     private readonly StagingFiles _files = folder.Files;
 
     /// <summary>
-    /// Generates the missing private keys of a member's four leaf certificates, and writes a certificate signing request for each
-    /// certificate. The CA need not exist yet. Existing keys and requests are validated first; nothing is written if validation fails, or
-    /// after cancellation. Keys are generated in parallel on the thread pool. Safe to call for several members concurrently.
+    /// Writes a certificate signing request (CSR) for each of a member's four leaf certificates, and generates any missing private keys.
+    /// The CA need not exist yet. Existing keys and CSRs are validated first. No file is written if the validation fails or the call has
+    /// been canceled. Keys are generated in parallel on the thread pool. This method can be called for several members concurrently.
     /// </summary>
     /// <remarks>
-    /// If a valid key exists without a request, the request is created for that key. Such a key comes from an interrupted cmdlet, or
-    /// belongs to a certificate that is being renewed. When a key is replaced, its certificate is deleted, because the certificate no
-    /// longer matches any key.
+    /// If a valid key has no CSR, the CSR is created for that existing key. This happens after an interrupted cmdlet, or when a certificate
+    /// is being renewed. If a key is replaced, the certificate of the old key is deleted.
     /// </remarks>
-    /// <returns>One request per leaf certificate, with status Created, Unchanged, or Updated if it replaced an earlier request.</returns>
+    /// <returns>One CSR per leaf certificate. The status is Created for a new CSR, Updated for a replaced CSR, and Unchanged for a kept
+    /// CSR.</returns>
     /// <exception cref="EtcdCertificateException"><c>CertificateRequestsInvalid</c>: existing files do not match the topology.</exception>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
     public Task<IReadOnlyList<EtcdCertificateRequest>> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
@@ -78,8 +78,8 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             _files.Delete(certificatePath);
         }
 
-        // If the certificate signing request reuses the existing private key, the key file may be overwritten. The same key is written
-        // again in kubeadm's format, so nothing is lost.
+        // Allow an existing key file to be overwritten if the certificate signing request uses the key from that same file. Overwriting
+        // then only converts the key to kubeadm's format, so no key is lost.
         bool keyKept = folder.ReadPublicKey(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);

@@ -11,7 +11,9 @@ namespace EtcdHa.Core.Staging;
 /// <param name="isRollback">Whether the rotation goes back from the new CA to the old CA.</param>
 internal sealed class StagedRotation(StagingFolder folder, bool isRollback = false)
 {
-    /// <summary>The extension of the marker file for <see cref="WasOldDropped"/>.</summary>
+    /// <summary>
+    /// The extension of the marker file which records that a CA rotation has started to remove the old CA from the hosts.
+    /// </summary>
     public const string Dropped = ".dropped";
 
     private const string Old = "etcd/old-ca";
@@ -23,7 +25,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// <summary>The file names of the old CA and the new CA, without extensions.</summary>
     public static IReadOnlyList<string> Names { get; } = [Old, New];
 
-    /// <summary>The CA that remains after the rotation.</summary>
+    /// <summary>The CA that remains after the CA rotation: the new CA, or the old CA in a rollback.</summary>
     public StagedCa Target => new(folder, _names.Coming);
 
     /// <summary>The CA that the rotation removes.</summary>
@@ -39,8 +41,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     {
         get
         {
-            // A rotation is in progress only while new-ca.crt exists. That file is written last when a rotation starts, and deleted first
-            // when it ends.
+            // A CA rotation is in progress only while new-ca.crt exists. When a rotation starts, new-ca.crt is the last file to be written.
+            // When a rotation ends, it is the first file to be deleted.
             if (Certificate(New).Length == 0)
             {
                 return null;
@@ -63,8 +65,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public bool HasOldKey => _files.Exists(folder.CaPath(Old, ".key"));
 
     /// <summary>
-    /// Whether the rotation ever started to remove the old CA from the hosts, even if the rotation is now being rolled back. If so, a
-    /// running process may trust only the new CA, regardless of what its CA file now contains.
+    /// Whether the CA rotation has ever started to remove the old CA from the hosts. The value stays true during a rollback. If true, a
+    /// running etcd or API server may have loaded only the new CA, even if its CA file now lists both CAs again.
     /// </summary>
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
 
@@ -97,8 +99,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
             folder.CaPath(Old, ".crt"),
             string.Concat(Pem.Certificates(current.CertificatePem).Select(der => Pem.Write(Pem.Certificate, der))));
 
-        // Always give the new CA a random serial number and a subject key identifier, although some kubeadm versions do not. Only these
-        // fields distinguish the new CA from the old CA, which has the same name.
+        // Always give the new CA a random serial number and a subject key identifier, even if kubeadm of this Kubernetes version would not.
+        // The old and the new CA have the same name, so these two fields are needed to tell them apart.
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         rules = rules with
         {
@@ -142,7 +144,7 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>Ends the rotation by deleting its files, including the key of the outgoing CA.</summary>
+    /// <summary>Ends the CA rotation by deleting its files from the staging folder, including the private key of the replaced CA.</summary>
     public void DeleteFiles()
     {
         // Delete new-ca.crt first, because a CA rotation counts as in progress only while that file exists. Delete old-ca.crt last, because

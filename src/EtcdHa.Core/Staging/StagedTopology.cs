@@ -3,14 +3,18 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// The staged copy of the topology, <c>&lt;staging&gt;/topology.yaml</c>. The copy preserves a generated initial-cluster-token, so a
-/// PowerShell script that re-creates its topology each time still writes identical files.
+/// Reads and writes topology.yaml, the copy of the topology in the staging folder. The copy stores the generated initial-cluster-token. A
+/// script that calls New-EtcdTopology on every run therefore keeps the same token, and generates the same files each time.
 /// </summary>
 internal static class StagedTopology
 {
-    /// <summary>Returns the given topology, updated with the fields that commands have recorded in the staging folder.</summary>
-    /// <exception cref="EtcdStagingException"><c>StagingTokenMismatch</c>, <c>StagingClusterIdMismatch</c>: the topology or the folder is
-    /// stale; <c>StagingFolderClusterMismatch</c>: the folder belongs to a cluster with no address in common.</exception>
+    /// <summary>
+    /// Completes a topology with the values that earlier commands saved in the staging folder, such as the initial-cluster-token and the
+    /// cluster ID.
+    /// </summary>
+    /// <exception cref="EtcdStagingException"><c>StagingTokenMismatch</c>, <c>StagingClusterIdMismatch</c>: the topology and the staging
+    /// folder have a different token or cluster ID, so one of them is outdated. <c>StagingFolderClusterMismatch</c>: the staging folder
+    /// belongs to a cluster that shares no member address with the topology.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
     {
         if (FindOwn(topology, stagingPath) is not { } staged)
@@ -28,21 +32,26 @@ internal static class StagedTopology
                     EtcdError.StagingClusterIdMismatch, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
         }
 
-        // The cluster ID depends on the initial-cluster-token, so take both values from the same topology.
+        // When the initial-cluster-token comes from the staging folder, take the cluster ID from there too, because the ID is computed from
+        // the token.
         string? clusterId = staged.ClusterId ?? (IsTokenPending(topology) ? topology.ClusterId : null);
         return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
             ? topology with { InitialClusterToken = token, ClusterId = clusterId }
             : throw new EtcdStagingException(EtcdError.StagingTokenMismatch, stagingPath, NameOf(staged), NameOf(topology), refresh);
     }
 
-    /// <summary>Returns the topology with the CA key host from the staged copy, unless the topology names a CA key host itself.</summary>
+    /// <summary>
+    /// Fills in the topology's CaKeyHost (the member whose host has the CA key) from the staging folder's copy of the topology. A CaKeyHost
+    /// that is already set is kept.
+    /// </summary>
     public static EtcdTopology WithCaKeyHost(EtcdTopology topology, EtcdTopology? staged)
         => topology.CaKeyHost is null && staged is not null
             && (staged.CaKeyHost == EtcdTopology.NoCaKeyHost || topology.Members.Any(staged.HoldsCaKey))
                 ? topology with { CaKeyHost = staged.CaKeyHost }
                 : topology;
 
-    /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>: see <see cref="Resolve"/>.</exception>
+    /// <summary>Throws if the staging folder belongs to a cluster that shares no member address with the topology.</summary>
+    /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>.</exception>
     public static void RefuseForeign(EtcdTopology topology, string stagingPath) => FindOwn(topology, stagingPath);
 
     private static EtcdTopology? FindOwn(EtcdTopology topology, string stagingPath)
@@ -53,7 +62,8 @@ internal static class StagedTopology
             : throw new EtcdStagingException(EtcdError.StagingFolderClusterMismatch, stagingPath, staged, topology);
     }
 
-    /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the folder has no topology.</exception>
+    /// <summary>Reads the copy of the topology in the staging folder.</summary>
+    /// <exception cref="EtcdStagingException"><c>StagingTopologyMissing</c>: the staging folder has no topology.</exception>
     public static EtcdTopology Read(string stagingPath)
     {
         string path = new StagingFolder(stagingPath).TopologyPath;
@@ -63,13 +73,16 @@ internal static class StagedTopology
     /// <summary>Whether two topologies have the same content.</summary>
     public static bool AreEqual(EtcdTopology one, EtcdTopology other) => Text(one) == Text(other);
 
-    /// <summary>Returns the topology with a new initial-cluster-token, if its token is still to be generated.</summary>
+    /// <summary>
+    /// Generates a random initial-cluster-token if the topology requests a generated token and has none yet. Returns the resulting
+    /// topology.
+    /// </summary>
     public static EtcdTopology WithToken(EtcdTopology topology, Func<int, byte[]> randomBytes)
         => IsTokenPending(topology) ? topology with { InitialClusterToken = InitialClusterToken.New(randomBytes) } : topology;
 
     /// <summary>
-    /// Throws if the topology's initial-cluster-token has not been generated yet. Generating a token here would give a different token on
-    /// every call.
+    /// Throws if the topology requests a generated initial-cluster-token and has none yet. This method does not generate the token itself,
+    /// because the token would not be saved and would differ on every call.
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingTokenMissing</c>.</exception>
     public static void RequireToken(EtcdTopology topology)
@@ -93,8 +106,8 @@ internal static class StagedTopology
         return folder.Files.ReadText(folder.TopologyPath) is { } text ? TopologyFile.Read(text, folder.TopologyPath) : null;
     }
 
-    // Returns the topology as YAML. The flag IsTokenGenerated is written only while the initial-cluster-token is still to be generated. A
-    // generated token and a user-specified token therefore produce the same text.
+    // Returns the topology as YAML for the staging folder. Once the topology has an initial-cluster-token, the YAML does not record whether
+    // the token was generated or specified by the user. Two topologies that differ only in that respect produce the same YAML.
     internal static string Text(EtcdTopology topology) => TopologyFile.Write(topology with { IsTokenGenerated = IsTokenPending(topology) });
 
     // Whether the topology's initial-cluster-token is still to be generated.

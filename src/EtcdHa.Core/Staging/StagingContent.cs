@@ -30,8 +30,8 @@ internal static class StagingContent
     /// <summary>
     /// Lists the CA certificate and the given members' certificates in the staging folder. Skips missing files, and reads no private key.
     /// </summary>
-    /// <param name="place">The object that is copied to create each result. It supplies the common properties, such as the staging
-    /// path.</param>
+    /// <param name="place">A template for the results. Each result is a copy of this template, and so has the same staging path and other
+    /// common properties.</param>
     public static IEnumerable<EtcdCertificateStatus> Certificates(
         EtcdCertificateStatus place, IEnumerable<EtcdMember> members, CertificateReview review)
     {

@@ -29,7 +29,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 
     private string GitIgnorePath => Path.Combine(root, ".gitignore");
 
-    /// <summary>Writes the .gitignore, unless the folder has one.</summary>
+    /// <summary>Writes a .gitignore file to the staging folder, unless that file already exists.</summary>
     public void WriteGitIgnore()
     {
         lock (GitIgnoreLock)
@@ -41,7 +41,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
     }
 
-    /// <summary>Deletes the .gitignore if EtcdHa wrote it; returns what was deleted.</summary>
+    /// <summary>Deletes the staging folder's .gitignore file if EtcdHa wrote that file. Returns the deleted paths.</summary>
     public IReadOnlyList<string> DeleteGitIgnore() => ReadText(GitIgnorePath) == GitIgnore ? Delete(GitIgnorePath) : [];
 
     /// <summary>Returns a file's bytes; null if the file does not exist.</summary>
@@ -337,8 +337,8 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         null => false,
     };
 
-    // Returns null if the path does not exist. Uses a single file system call, because this check runs for every parent folder of every
-    // file.
+    // Checks whether a path is a folder. Returns null if the path does not exist. For speed, it makes a single file system call, because it
+    // runs for every parent folder of every file.
     private static bool? IsFolder(string path)
     {
         FileInfo info = new(path);

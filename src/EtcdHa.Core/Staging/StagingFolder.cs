@@ -85,8 +85,9 @@ internal sealed class StagingFolder
         || Files.Folders(Path).Any(folder => CertificateFileNames().Any(name => File.Exists(Join(folder, name))));
 
     /// <summary>
-    /// Whether a path is the staging folder's own copy of the topology. The operator's topology file may also be named topology.yaml, so
-    /// the folder must also contain the CA certificate or a member's kubeadm configuration.
+    /// Checks whether a path is the staging folder's own copy of the topology. The file name topology.yaml is not enough to decide, because
+    /// the operator's own topology file may have that name. The result is therefore true only if the folder also contains the CA
+    /// certificate or a member's kubeadm configuration.
     /// </summary>
     public bool IsTopology(string path, EtcdTopology topology) => path == TopologyPath
         && (File.Exists(CaCertificatePath) || topology.Members.Any(m => File.Exists(KubeadmConfigPath(m))));
@@ -135,8 +136,9 @@ internal sealed class StagingFolder
         => [.. KubeadmCertificates.LeafNames.Where(name => !Files.Exists(CertificatePath(member, name)))];
 
     /// <summary>
-    /// Whether a member uses an external CA: the folder has the CA certificate without its key, and a certificate request of the member.
-    /// The request distinguishes this case from a CA key that was deleted, for example by <c>Remove-EtcdStaging</c>.
+    /// Checks whether an external CA signs a member's certificates. This is true if the staging folder has the CA certificate, has no CA
+    /// key, and has a certificate signing request for the member. A missing CA key alone is not enough, because <c>Remove-EtcdStaging</c>
+    /// can also delete the key.
     /// </summary>
     public bool HasExternalCa(EtcdMember member) => Files.Exists(CaCertificatePath) && !Files.Exists(CaKeyPath)
         && KubeadmCertificates.LeafNames.Any(name => Files.Exists(RequestPath(member, name)));
@@ -149,8 +151,8 @@ internal sealed class StagingFolder
         name => Files.Exists(CertificatePath(member, name)) && !Files.Exists(KeyPath(member, name)));
 
     /// <summary>
-    /// Reads a private key and its public information. Both are null if the file does not exist. Only the private key is null if the file
-    /// cannot be parsed.
+    /// Reads a private key file. Returns the private key, and passes the public key in <paramref name="publicHalf"/>. Both are null if the
+    /// file does not exist. If the file exists but cannot be parsed, only the return value is null.
     /// </summary>
     public PrivateKey? ReadKey(string path, out CertificateKey? publicHalf) => ParseKey(Files.Read(path), out publicHalf);
 
@@ -176,8 +178,9 @@ internal sealed class StagingFolder
     }
 
     /// <summary>
-    /// Deletes the private keys in every member's folder that have a file name EtcdHa uses, including temporary files from interrupted
-    /// writes. Also deletes the safety snapshots. Certificates and configurations are kept.
+    /// Deletes the members' private keys from the staging folder, including temporary key files from interrupted writes. Keys are
+    /// recognized by their file names. Also deletes the etcd snapshots that EtcdHa saved in the staging folder as a precaution, for example
+    /// before an upgrade. Certificates and configurations are kept.
     /// </summary>
     /// <returns>The absolute paths of the deleted files.</returns>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another cmdlet is using the folder.</exception>
@@ -227,8 +230,8 @@ internal sealed class StagingFolder
     /// <summary>Deletes the files of a member that was renamed or removed. The caller holds the folder's lock.</summary>
     public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), [], []);
 
-    // Throws if the path is the /etc/kubernetes directory of a host instead of a staging folder, so that its files are not deleted. Unlike
-    // a staging folder, /etc/kubernetes has leaf certificates in its top-level pki folder.
+    // Throws if the staging path points to the real /etc/kubernetes directory of a machine, because cleaning up that directory would delete
+    // live files. Such a directory has no topology.yaml, and has a manifests folder or leaf certificate keys in its top-level pki folder.
     private void RefuseHostsFolder()
     {
         bool hasHostsFiles = Directory.Exists(Join(Path, "manifests"))
@@ -259,12 +262,14 @@ internal sealed class StagingFolder
         }
     }
 
-    // Lists the files of the current CA, of the old and new CA of a rotation, and of retired CAs.
+    // Returns the paths of all CA files with the given extensions in the staging folder. This covers the current CA, the old and new CA of
+    // a CA rotation, and former CAs that the cluster no longer uses.
     private IEnumerable<string> CaPaths(params string[] extensions)
         => StagedRotation.Names.Prepend(KubeadmCertificates.CaName).Concat(RetiredCas)
             .SelectMany(name => extensions.Select(extension => CaPath(name, extension)));
 
-    // Lists every certificate, key and request in a member's folder. EtcdHa writes no ca.key there, but operators copy it there by hand.
+    // Returns the names of all certificate, key and signing request files that a member's folder in the staging folder can contain. The
+    // names include ca.key: EtcdHa never writes that file there, but operators copy it there by hand.
     private static IEnumerable<string> CertificateFileNames() => KubeadmCertificates.LeafNames.Append(KubeadmCertificates.CaName)
         .SelectMany(name => Extensions.Select(extension => $"{CertificatesName}/{name}{extension}"));
 
@@ -273,7 +278,8 @@ internal sealed class StagingFolder
     private string TopFolderOf(string path)
         => Join(Path, System.IO.Path.GetRelativePath(Path, path).Split(System.IO.Path.DirectorySeparatorChar)[0]);
 
-    // Returns a member's folder. The member name is validated again, so that path safety does not depend on topology validation.
+    // Returns the path of a member's subfolder in the staging folder. Throws if the member name is unsafe in a path, such as "..". Topology
+    // validation also rejects such names, but this method does not rely on that.
     private string MemberFolder(EtcdMember member)
         => member.Name is [not '.', ..] name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.')
             ? Join(Path, PortableName.Of(name))

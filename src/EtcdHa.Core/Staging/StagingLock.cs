@@ -3,9 +3,9 @@ using EtcdHa.Core.Host.Locks;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// The lock of a staging folder: a file that one process holds open. The operating system releases the lock when the process exits for any
-/// reason, so the lock needs no expiry. The folder's journal names the holder. The file is deleted on release; only a killed process leaves
-/// the file behind.
+/// The lock of a staging folder. A process holds the lock by keeping a lock file open. The operating system releases the lock when the
+/// process exits, even after a crash, so the lock needs no expiry time. The staging folder's journal records which command holds the lock.
+/// The lock file is deleted on release, unless the process is killed.
 /// </summary>
 internal sealed class StagingLock : IDisposable
 {
@@ -15,7 +15,10 @@ internal sealed class StagingLock : IDisposable
 
     private StagingLock(FileStream file) => _file = file;
 
-    /// <summary>Whether the lock blocks other cmdlets. False on file systems without file locks, such as many network shares.</summary>
+    /// <summary>
+    /// Whether the staging folder's lock really keeps other cmdlets out. False if the file system does not support file locks, as on many
+    /// network shares.
+    /// </summary>
     public bool IsExclusive => !CanOpen(_file.Name);
 
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another process holds the lock.</exception>
@@ -38,8 +41,9 @@ internal sealed class StagingLock : IDisposable
     {
         try
         {
-            // DeleteOnClose is safe for a lock file: no process can end up holding the lock of a deleted file. .NET deletes the file before
-            // it releases the lock. It also reopens the file if the file was deleted just before the lock was acquired.
+            // FileOptions.DeleteOnClose is safe for this lock file, because two .NET behaviors prevent a process from holding the lock of a
+            // deleted file. On close, .NET deletes the file before it releases the lock. On open, .NET opens the file again if another
+            // process deleted the file just before the lock was acquired.
             string path = Path.Combine(stagingPath, FileName);
             return new StagingLock(new StagingFiles(stagingPath).Open(path, FileShare.None, FileOptions.DeleteOnClose));
         }
@@ -56,7 +60,7 @@ internal sealed class StagingLock : IDisposable
         return File.Exists(path) && !CanOpen(path);
     }
 
-    /// <summary>Deletes a folder that was created only for the lock, if the folder is empty.</summary>
+    /// <summary>Deletes a staging folder that was created only to hold the lock file. A folder that is not empty is kept.</summary>
     public static void RemoveFolder(string stagingPath)
     {
         try
@@ -65,7 +69,7 @@ internal sealed class StagingLock : IDisposable
         }
         catch (IOException)
         {
-            // Keep the staging folder, because another process has started to use it.
+            // The staging folder could not be deleted, because another process has started to use it. Leave the folder in place.
         }
     }
 

@@ -19,9 +19,10 @@ internal static class TopologyStore
         return MapPaths(topology, file => file.StartsWith('~') ? file : Path.GetFullPath(file, folder)) with { Path = path };
     }
 
-    // Returns the YAML of a topology file that will be saved at the given path. A path in the topology is written as a relative path with
-    // forward slashes if it is inside the same git repository as the file. Without a repository, the file's folder is used instead. The
-    // file then works in a colleague's checkout on any operating system.
+    // Returns the YAML for a topology file that will be saved at the given path. The topology can refer to other files, such as SSH keys.
+    // If such a file is in the same git repository as the topology file, its path is written as a relative path with forward slashes. The
+    // topology file then works in any checkout on any operating system. Outside a git repository, this applies to files under the topology
+    // file's folder.
     private static string TextAt(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path)!;
@@ -37,8 +38,8 @@ internal static class TopologyStore
             && Path.GetPathRoot(file)!.Equals(Path.GetPathRoot(root), StringComparison.OrdinalIgnoreCase)
             && Relative(root, file).StartsWith("./", StringComparison.Ordinal);
 
-        // Returns a relative path that starts with "./" or "../". Without that prefix, a file named "none" would be read back as the
-        // keyword none, and a file named "~key" as a path in a home directory.
+        // Returns a relative path for a topology file. The path always starts with "./" or "../". Without that prefix, the path "none"
+        // would be parsed as the keyword none, and "~key" would be parsed as a home directory.
         static string Relative(string from, string file)
         {
             string relative = Path.GetRelativePath(from, file).Replace(Path.DirectorySeparatorChar, '/');
@@ -50,7 +51,8 @@ internal static class TopologyStore
     {
         IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files?.Select(map).ToArray();
 
-        // As in ssh_config, $NAME refers to an environment variable.
+        // Converts the ssh-agent setting only if it is a socket path. As in ssh_config, "none", "SSH_AUTH_SOCK" and environment variable
+        // references such as $NAME are not paths, so they stay unchanged.
         string? MapAgent(string? agent)
             => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : map(agent);
         T MapOptions<T>(T ssh)
@@ -92,8 +94,8 @@ internal static class TopologyStore
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
         EtcdTopology desired = change(old);
 
-        // First try to edit only the changed values in the topology file. If that attempt fails, also rewrite the unchanged values whose
-        // YAML notation differs from EtcdHa's notation.
+        // First try to update the topology file by editing only the values that changed. If that is not possible, try again and also
+        // rewrite unchanged values that the user wrote in a different YAML notation than EtcdHa would.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "the file's YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
@@ -112,8 +114,9 @@ internal static class TopologyStore
             }
         }
 
-        // Returns the YAML tree of a topology. EtcdHa normally omits kubeadmApiVersion if the value is the default. If the existing file
-        // has that field, the tree includes the field anyway, so that the file gets the new value after an upgrade.
+        // Converts a topology to a YAML tree for editing the existing topology file. EtcdHa normally omits kubeadmApiVersion if it has the
+        // default value. If the existing file sets kubeadmApiVersion, the tree always includes it, so that the field is updated instead of
+        // removed.
         YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
             + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
@@ -162,8 +165,8 @@ internal static class TopologyStore
         }
     }
 
-    // Returns the topology to write to a file. If the topology has an initial-cluster-token, the token is marked as specified by the user,
-    // even if EtcdHa generated it.
+    // Prepares a topology for export to a file. If the topology already has an initial-cluster-token, IsTokenGenerated is cleared. The file
+    // then treats the token as a fixed value, even if EtcdHa generated it.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

@@ -41,7 +41,8 @@ internal sealed class WorkstationJournal : IDisposable
         EtcdRunJournal[] runs = [.. lines.GroupBy(l => l.RunId).Select(run => Run(stagingPath, [.. run])).OfType<EtcdRunJournal>()];
         Array.Reverse(runs);
 
-        // If the staging folder is locked, the newest unfinished cmdlet execution is still running, so do not report it as interrupted.
+        // A cmdlet execution without an end entry in the journal normally counts as interrupted. If the staging folder is still locked, the
+        // newest such execution is still running instead.
         if (isHeld && runs is [{ State: EtcdRunState.Interrupted } newest, ..])
         {
             runs[0] = newest with { State = EtcdRunState.Running };
@@ -51,7 +52,8 @@ internal sealed class WorkstationJournal : IDisposable
     }
 
     /// <summary>
-    /// Checks whether the journal shows that the user was already warned about an interrupted cmdlet, identified by its run ID.
+    /// Checks whether the user has already been warned that the cmdlet execution with the given ID was interrupted. The journal records
+    /// these warnings.
     /// </summary>
     public static bool WasInterruptionReported(string stagingPath, string runId)
         => Lines(stagingPath).Any(l => l.Kind == "noted" && l.RunId == runId);

@@ -42,8 +42,8 @@ public sealed record EtcdBackup : ICompactJson
     public long Length => Snapshot.Length;
 
     /// <summary>
-    /// Whether the backup is verified. Three conditions must hold. The snapshot passed its integrity check. Its comparison with the
-    /// members' data, if there was one, did not result in Mismatch. Its file size has not changed since the backup. Use
+    /// Whether the backup is verified. This requires that the snapshot passed its integrity check, that no mismatch was found between the
+    /// snapshot's hash and the members' data, and that the snapshot's file size has not changed since the backup. Use
     /// <c>Test-EtcdSnapshot</c> to verify the file again.
     /// </summary>
     public bool IsVerified

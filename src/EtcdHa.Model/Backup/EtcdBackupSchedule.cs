@@ -3,14 +3,17 @@ namespace EtcdHa;
 /// <summary>The status of the scheduled backups that the hosts of a cluster take.</summary>
 public sealed record EtcdBackupSchedule : ICompactJson
 {
-    // The newest backup counts as recent for two intervals, because each host's timer has an offset and a random delay. A longer gap means
-    // that a backup was missed.
+    // The maximum age of the newest backup, in backup intervals. An older backup means that a scheduled backup was missed. One interval
+    // would be too strict, because each host's timer has an offset and a random delay.
     private const int Periods = 2;
 
     /// <summary>The topology of the cluster. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, the path binds to
+    /// -StagingPath.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>When the hosts were inspected, in UTC.</summary>
@@ -27,7 +30,8 @@ public sealed record EtcdBackupSchedule : ICompactJson
     {
         get
         {
-            // Do not report Stale while a host could not be inspected: that host may have the newest backup.
+            // Report the backups as Stale (too old) only if every host was inspected. A host that could not be inspected may have a recent
+            // backup.
             EtcdBackupScheduleState worst = Hosts.Max(h => h.State);
             return worst < EtcdBackupScheduleState.Stale && !IsFresh && Hosts.All(h => h.State != EtcdBackupScheduleState.Unknown)
                 ? EtcdBackupScheduleState.Stale : worst;
@@ -43,12 +47,13 @@ public sealed record EtcdBackupSchedule : ICompactJson
     /// <summary>The next time that any host runs its backup timer, in UTC; null if unknown.</summary>
     public DateTimeOffset? NextRun => Hosts.Min(h => h.NextRun);
 
-    /// <summary>The problem on each host; empty if the schedule is healthy.</summary>
+    /// <summary>Describes the backup problem of each affected host; empty if the scheduled backups work on all hosts.</summary>
     public string Reason => string.Join("; ", Hosts
         .Where(h => h.State != EtcdBackupScheduleState.Ok || State == EtcdBackupScheduleState.Stale)
         .Select(h => $"{h.Member}: {h.Reason}"));
 
-    // Use the absolute difference: a wrong clock may have recorded a future time, which must not count as a recent backup.
+    // Whether the newest backup is recent. The backup's age is taken as an absolute value, so that a backup that a wrong clock dated far in
+    // the future does not count as recent.
     private bool IsFresh => (Time - LastBackup)?.Duration() <= Periods * Interval;
 
     /// <summary>Returns the cluster name and the state.</summary>

@@ -6,7 +6,7 @@ public enum EtcdBackupScheduleState
     /// <summary>A backup was taken within the last two intervals, and every host is ready to take the next backup.</summary>
     Ok,
 
-    /// <summary>A host could not be inspected.</summary>
+    /// <summary>The state of the scheduled backups is unknown, because a host could not be inspected.</summary>
     Unknown,
 
     /// <summary>The last backup attempt on a host failed.</summary>

@@ -9,7 +9,7 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>Size of the file in bytes.</summary>
     public required long Length { get; init; }
 
-    /// <summary>The result of the integrity check.</summary>
+    /// <summary>The result of checking the snapshot file's integrity: verified, invalid, or without a checksum.</summary>
     public EtcdSnapshotIntegrity Integrity
         => Findings.Any(f => f.Fault > EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.Invalid
         : Findings.Any(f => f.Fault == EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.NoChecksum
@@ -43,7 +43,7 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>The number of database bytes in use. Defragmentation frees the unused bytes; a restore does not.</summary>
     public long? DatabaseSizeInUse { get; init; }
 
-    /// <summary>The hash that <c>snapshot status</c> reports.</summary>
+    /// <summary>The hash that <c>etcdutl snapshot status</c> reports for this snapshot.</summary>
     public uint? StatusHash { get; init; }
 
     /// <summary>
@@ -61,7 +61,7 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>The cluster version, such as <c>3.5.0</c>; null if the snapshot does not store it.</summary>
     public string? ClusterVersion { get; init; }
 
-    /// <summary>The storage version, such as <c>3.6.0</c>; null for etcd 3.5 and earlier.</summary>
+    /// <summary>The etcd storage version of the snapshot's data, such as <c>3.6.0</c>; null for etcd 3.5 and earlier.</summary>
     public string? StorageVersion { get; init; }
 
     /// <summary>The members of the cluster when the snapshot was taken.</summary>
@@ -78,7 +78,7 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>The number of leases.</summary>
     public long? Leases { get; init; }
 
-    /// <summary>Whether etcd authentication was enabled.</summary>
+    /// <summary>Whether etcd authentication was enabled when the snapshot was taken.</summary>
     public bool? IsAuthEnabled { get; init; }
 
     /// <summary>The result of comparing the snapshot's data hash with the members of the running cluster.</summary>

@@ -11,13 +11,15 @@ public sealed record EtcdSnapshotBoot : ICompactJson
     /// <summary>The version of the etcd binary, such as <c>3.5.30</c>.</summary>
     public required string Version { get; init; }
 
-    /// <summary>The latest revision that the temporary etcd reported.</summary>
+    /// <summary>The latest revision in the temporary etcd that was started from the snapshot.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>The number of keys that the temporary etcd reported.</summary>
+    /// <summary>The number of keys in the temporary etcd that was started from the snapshot.</summary>
     public required long Keys { get; init; }
 
-    /// <summary>The hash of all data in the temporary etcd, as <c>endpoint hashkv</c> reports it.</summary>
+    /// <summary>
+    /// The hash of all data in the temporary etcd that was started from the snapshot, as <c>etcdctl endpoint hashkv</c> reports it.
+    /// </summary>
     public required uint DataHash { get; init; }
 
     /// <summary>
@@ -28,6 +30,9 @@ public sealed record EtcdSnapshotBoot : ICompactJson
     /// <summary>How long the test restore took, including the upload of the snapshot.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>Returns <c>Served</c> if the temporary etcd served the same data as the file, otherwise <c>Different</c>.</summary>
+    /// <summary>
+    /// Returns <c>Served</c> if the temporary etcd that was started from the snapshot had the same data as the snapshot file. Otherwise,
+    /// returns <c>Different</c>.
+    /// </summary>
     public override string ToString() => HasSameData ? "Served" : "Different";
 }

@@ -4,41 +4,46 @@ namespace EtcdHa;
 public enum EtcdSnapshotFault
 {
     /// <summary>
-    /// A tool such as <c>etcdutl hashkv</c> opened the file for writing after it was saved. The data is intact, but the SHA-256 checksum
-    /// matches only the file as it was saved. <c>snapshot restore</c> rejects the file without <c>--skip-hash-check</c>.
+    /// The snapshot's data is intact, but its SHA-256 checksum no longer matches. The cause is a tool, such as <c>etcdutl hashkv</c>, that
+    /// opened the snapshot file for writing after the snapshot was saved. <c>etcdutl snapshot restore</c> accepts the file only with
+    /// <c>--skip-hash-check</c>.
     /// </summary>
     ChecksumOutdated,
 
-    /// <summary>The file has no SHA-256 checksum at its end.</summary>
+    /// <summary>The snapshot file does not end with a SHA-256 checksum.</summary>
     ChecksumMissing,
 
-    /// <summary>The SHA-256 checksum at the end of the file does not match the contents.</summary>
+    /// <summary>The SHA-256 checksum at the end of the snapshot file does not match the file's contents.</summary>
     ChecksumMismatch,
 
-    /// <summary>The file is not a bbolt database: it does not start with a valid meta page.</summary>
+    /// <summary>
+    /// The snapshot file is not a bbolt database (etcd's storage format), because it does not start with a valid bbolt meta page.
+    /// </summary>
     NotDatabase,
 
-    /// <summary>The file is shorter than the database that it contains.</summary>
+    /// <summary>The snapshot file is incomplete: it is shorter than the size that its database declares.</summary>
     Truncated,
 
-    /// <summary>The database refers to a page that does not exist.</summary>
+    /// <summary>The snapshot's bbolt database refers to a page that does not exist.</summary>
     PageOutOfRange,
 
     /// <summary>The snapshot's bbolt database refers to the same page twice.</summary>
     PageUsedTwice,
 
-    /// <summary>A page is neither in use nor on the free list.</summary>
+    /// <summary>A page of the snapshot's bbolt database is neither in use nor listed as free.</summary>
     PageUnreachable,
 
-    /// <summary>A page is not the expected page or type, or its contents exceed its size.</summary>
+    /// <summary>
+    /// A page of the snapshot's bbolt database has the wrong ID or type, or declares more content than fits into the page.
+    /// </summary>
     PageMalformed,
 
     /// <summary>The keys in the snapshot's database are out of order, so lookups would miss some of them.</summary>
     KeysUnordered,
 
-    /// <summary>The file is a bbolt database, but not an etcd database.</summary>
+    /// <summary>The snapshot file is a bbolt database, but it was not written by etcd.</summary>
     NotEtcd,
 
-    /// <summary>An etcd record cannot be decoded.</summary>
+    /// <summary>A record that etcd stored in the snapshot's database cannot be decoded.</summary>
     RecordMalformed,
 }

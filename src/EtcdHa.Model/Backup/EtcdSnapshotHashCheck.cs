@@ -21,6 +21,6 @@ public enum EtcdSnapshotHashCheck
     /// </summary>
     Compacted,
 
-    /// <summary>No member responded.</summary>
+    /// <summary>The snapshot could not be compared with the cluster, because no member responded.</summary>
     Unknown,
 }

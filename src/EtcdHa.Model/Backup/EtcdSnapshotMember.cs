@@ -11,7 +11,7 @@ public sealed record EtcdSnapshotMember(string Id, string Name) : ICompactJson
     /// <summary>The member's client URLs.</summary>
     public IReadOnlyList<string> ClientUrls { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>Whether the member was a learner.</summary>
+    /// <summary>Whether the member was a learner when the snapshot was taken.</summary>
     public bool IsLearner { get; init; }
 
     /// <summary>Returns the member name, or the ID if the member has no name.</summary>

@@ -6,12 +6,12 @@ public enum EtcdCaRotationPhase
     /// <summary>All remaining phases of the CA rotation.</summary>
     All,
 
-    /// <summary>Every member trusts both the old CA and the new CA.</summary>
+    /// <summary>The stage of a CA rotation in which every member is made to trust both the old CA and the new CA.</summary>
     TrustBoth,
 
-    /// <summary>Every certificate is reissued by the new CA.</summary>
+    /// <summary>The stage of a CA rotation in which the new CA reissues every certificate.</summary>
     Reissue,
 
-    /// <summary>The old CA is no longer trusted.</summary>
+    /// <summary>The stage of a CA rotation in which the members stop trusting the old CA.</summary>
     RemoveOldCa,
 }

@@ -1,6 +1,8 @@
 namespace EtcdHa;
 
-/// <summary>The changes that one phase of a CA rotation made to a member, and the results of verifying them.</summary>
+/// <summary>
+/// The changes that one phase of a CA rotation made to a member, and the results of the test connections that verified those changes.
+/// </summary>
 public sealed record EtcdCaRotationResult : EtcdHostResult
 {
     /// <summary>The phase of the CA rotation that made these changes.</summary>
@@ -10,7 +12,10 @@ public sealed record EtcdCaRotationResult : EtcdHostResult
     public required IReadOnlyList<EtcdCaProbe> Probes { get; init => field = IndexedList.Of(value); }
 }
 
-/// <summary>A test connection to a member, made with a single-use client certificate from the old or the new CA.</summary>
+/// <summary>
+/// The result of a test connection to a member during a CA rotation. The test uses a temporary client certificate from the old CA or the
+/// new CA, to find out whether the member trusts that CA.
+/// </summary>
 public sealed record EtcdCaProbe : ICompactJson
 {
     /// <summary>The URL of the tested port.</summary>

@@ -3,8 +3,10 @@ namespace EtcdHa;
 /// <summary>The properties of one certificate. Contains no key material.</summary>
 public record EtcdCertificate : ICompactJson
 {
-    /// <summary>kubeadm's base name: <c>etcd/ca</c>, <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c>,
-    /// <c>apiserver-etcd-client</c>.</summary>
+    /// <summary>
+    /// kubeadm's name for the certificate, which is its relative path without the extension: <c>etcd/ca</c>, <c>etcd/server</c>,
+    /// <c>etcd/peer</c>, <c>etcd/healthcheck-client</c> or <c>apiserver-etcd-client</c>.
+    /// </summary>
     public required string Name { get; init; }
 
     /// <summary>The absolute path of the certificate file on the workstation.</summary>
@@ -13,7 +15,7 @@ public record EtcdCertificate : ICompactJson
     /// <summary>The absolute path of the key file on the workstation; null if there is no key file.</summary>
     public string? KeyPath { get; init; }
 
-    /// <summary>Subject, such as <c>CN=infra0</c>.</summary>
+    /// <summary>The certificate's subject, such as <c>CN=infra0</c>.</summary>
     public required string Subject { get; init; }
 
     /// <summary>Subject alternative names in the certificate's order, DNS names and IP addresses.</summary>
@@ -22,10 +24,10 @@ public record EtcdCertificate : ICompactJson
     /// <summary>Serial number in lower-case hex.</summary>
     public required string SerialNumber { get; init; }
 
-    /// <summary>Start of validity, UTC.</summary>
+    /// <summary>When the certificate becomes valid, in UTC.</summary>
     public required DateTimeOffset NotBefore { get; init; }
 
-    /// <summary>End of validity, UTC.</summary>
+    /// <summary>When the certificate expires, in UTC.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
     /// <summary>The key algorithm; null if kubeadm does not support the algorithm.</summary>
@@ -37,6 +39,6 @@ public record EtcdCertificate : ICompactJson
     /// <summary>Whether the certificate was just issued, or a valid certificate already existed.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>Returns kubeadm's base name of the certificate.</summary>
+    /// <summary>Returns kubeadm's name for the certificate, such as <c>etcd/server</c>.</summary>
     public override string ToString() => Name;
 }

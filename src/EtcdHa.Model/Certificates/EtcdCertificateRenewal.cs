@@ -32,7 +32,8 @@ public sealed record EtcdCertificateRenewal : EtcdMemberResult
     public string? ServedSerialNumber { get; init; }
 
     /// <summary>
-    /// Created if there was no previous certificate, Unchanged if the host already had this certificate, otherwise Updated.
+    /// The result of the renewal. Created means that the host had no previous certificate. Updated means that a previous certificate was
+    /// replaced. Unchanged means that the host already had the new certificate.
     /// </summary>
     public EtcdChange Status => OldSerialNumber is null ? EtcdChange.Created
         : OldSerialNumber == SerialNumber ? EtcdChange.Unchanged : EtcdChange.Updated;

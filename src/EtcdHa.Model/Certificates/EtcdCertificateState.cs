@@ -19,12 +19,12 @@ public enum EtcdCertificateState
     Expiring,
 
     /// <summary>
-    /// A peer certificate lacks a source address that its host uses to connect to other members. The other members check this address
-    /// against the SANs.
+    /// The SANs of a member's peer certificate lack an IP address from which the member's host connects to other members. etcd checks the
+    /// source address of each peer connection against the SANs of the peer certificate.
     /// </summary>
     PeerAddressNotInSan,
 
-    /// <summary>The member presents a certificate that differs from the certificate file.</summary>
+    /// <summary>The certificate that the member presents in the TLS handshake differs from the certificate file on its host.</summary>
     ServedMismatch,
 
     /// <summary>The SANs lack a name or address that the topology requires.</summary>
@@ -42,7 +42,10 @@ public enum EtcdCertificateState
     /// <summary>The certificate has expired.</summary>
     Expired,
 
-    /// <summary>The member does not respond on the port where it should present the certificate.</summary>
+    /// <summary>
+    /// The certificate that the member presents could not be read, because the member does not respond on the port that uses this
+    /// certificate.
+    /// </summary>
     NotServed,
 
     /// <summary>The file does not contain a readable certificate.</summary>

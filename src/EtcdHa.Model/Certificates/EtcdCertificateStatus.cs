@@ -51,7 +51,10 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// <summary>Serial number in lower-case hex.</summary>
     public string? SerialNumber { get; init; }
 
-    /// <summary>The serial number of the corresponding certificate that the member presents over TLS; null if unknown.</summary>
+    /// <summary>
+    /// The serial number of the certificate that the running member presents over TLS, for comparison with the serial number in the
+    /// certificate file; null if unknown.
+    /// </summary>
     public string? ServedSerialNumber { get; init; }
 
     /// <summary>Start of validity, UTC.</summary>
@@ -79,7 +82,8 @@ public sealed record EtcdCertificateStatus : ICompactJson
     public string? Sha256 { get; init; }
 
     /// <summary>
-    /// The number of certificates in the file. An intermediate CA can follow a leaf certificate, and a new CA can follow an old CA.
+    /// The number of certificates in the file. A file can hold more than one, such as a leaf certificate and its intermediate CA, or the
+    /// old and the new CA during a CA rotation.
     /// </summary>
     public int CertificateCount { get; init; }
 
@@ -100,7 +104,8 @@ public sealed record EtcdCertificateStatus : ICompactJson
     public EtcdCertificateState State => Findings.Count == 0 ? EtcdCertificateState.Ok : Findings.Max(f => f.State);
 
     /// <summary>
-    /// Error if the certificate does not work or expires within 7 days. Warning if it will stop working later or poses a risk.
+    /// The severity of the certificate's state. Error means that the certificate does not work or expires within 7 days. Warning means that
+    /// the certificate works now, but will stop working later or poses a risk.
     /// </summary>
     public EtcdCheckSeverity Severity => State switch
     {

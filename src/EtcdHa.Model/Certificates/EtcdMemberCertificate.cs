@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa;
 
 /// <summary>
-/// An imported, externally signed certificate of a member that still lacks other certificates. When the member has all four certificates,
-/// the import returns an <see cref="EtcdCertificateSet"/> instead.
+/// One certificate that an external CA signed and that was imported for a member. The import returns this type while some of the member's
+/// four certificates are still missing. Once the member has all four, the import returns an <see cref="EtcdCertificateSet"/> instead.
 /// </summary>
 public sealed record EtcdMemberCertificate : EtcdCertificate
 {
@@ -19,7 +19,10 @@ public sealed record EtcdMemberCertificate : EtcdCertificate
     /// <summary>The member that the certificate belongs to. Binds to the next cmdlet in the pipeline.</summary>
     public required EtcdMember Member { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, the path binds to
+    /// -StagingPath.
+    /// </summary>
     public required string StagingPath { get; init; }
 
     /// <summary>Returns the member name and kubeadm's base name of the certificate.</summary>

@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>The member or cluster that a data directory on a host belongs to.</summary>
+/// <summary>Identifies the owner of the etcd data directory that was found on a member's host.</summary>
 public enum EtcdDataOwner
 {
     /// <summary>The etcd data directory does not exist or contains no member data.</summary>
@@ -12,8 +12,8 @@ public enum EtcdDataOwner
     ThisMember,
 
     /// <summary>
-    /// The etcd data directory belongs to this cluster, but its member ID differs from the ID computed from the topology. Either this
-    /// member joined after the cluster was bootstrapped, or the directory belongs to another member.
+    /// The etcd data directory belongs to the topology's cluster. However, the member ID in the data is not the ID that the topology
+    /// implies for the host's member. Either that member joined after the cluster was bootstrapped, or the data belongs to another member.
     /// </summary>
     ThisCluster,
 

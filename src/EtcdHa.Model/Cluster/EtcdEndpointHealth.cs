@@ -15,7 +15,10 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>The SSH target that the connection was made from, <c>user@host[:port]</c>; null for the workstation.</summary>
+    /// <summary>
+    /// The host from which the health check connected to etcd, as <c>user@host[:port]</c>. Null if the check connected directly from the
+    /// workstation.
+    /// </summary>
     public string? From { get; init; }
 
     /// <summary>
@@ -30,7 +33,7 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// </summary>
     public bool? HasQuorum { get; init; }
 
-    /// <summary>The time until the linearizable read succeeded or failed.</summary>
+    /// <summary>How long the health check's linearizable read took to succeed or fail.</summary>
     public required TimeSpan Took { get; init; }
 
     /// <summary>Why the endpoint is unhealthy; empty if it is healthy.</summary>
@@ -107,8 +110,8 @@ public sealed record EtcdEndpointHealth : ICompactJson
     public IReadOnlyList<string> Alarms { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>
-    /// A warning that the reported IDs belong to a different cluster than the topology describes; empty if the IDs match or cannot be
-    /// compared. The warning does not make the endpoint unhealthy.
+    /// A warning if the member ID or cluster ID that the endpoint reported shows that it belongs to a different cluster than the topology
+    /// describes. Empty if the IDs match the topology or cannot be compared. This warning does not make the endpoint unhealthy.
     /// </summary>
     public string Warning { get; init; } = "";
 

@@ -8,7 +8,10 @@ public sealed record EtcdQuorum : ICompactJson
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, the path binds to
+    /// -StagingPath.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The cluster ID in lower-case hex; null if no member reported it.</summary>
@@ -17,7 +20,9 @@ public sealed record EtcdQuorum : ICompactJson
     /// <summary>The members in the cluster's member list, or the members of the topology if the list could not be read.</summary>
     public required IReadOnlyList<EtcdQuorumMember> Members { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>Whether <see cref="Members"/> comes from the cluster's member list.</summary>
+    /// <summary>
+    /// Whether etcd's member list could be read. If false, <see cref="Members"/> lists the members of the topology instead.
+    /// </summary>
     public required bool IsMemberListKnown { get; init; }
 
     /// <summary>The number of voting members.</summary>
@@ -56,7 +61,7 @@ public sealed record EtcdQuorum : ICompactJson
             null => "the quorum state is unknown",
         });
 
-    /// <summary>Returns the summary.</summary>
+    /// <summary>Returns the quorum status in one sentence (<see cref="Summary"/>).</summary>
     public override string ToString() => Summary;
 
     private int Count(EtcdServingState service) => Members.Count(m => !m.IsLearner && m.ServingState == service);

@@ -15,7 +15,7 @@ public enum EtcdQuorumReason
     /// <summary>Quorum is already lost, so the action cannot make things worse.</summary>
     QuorumAlreadyLost,
 
-    /// <summary>Too few other members would be healthy.</summary>
+    /// <summary>The action is denied, because too few of the other members would be healthy.</summary>
     TooFewHealthyMembers,
 
     /// <summary>No member returned the member list.</summary>
@@ -27,7 +27,7 @@ public enum EtcdQuorumReason
     /// <summary>The members do not agree on a leader and its term.</summary>
     NoStableLeader,
 
-    /// <summary>The cluster has not been healthy for long enough.</summary>
+    /// <summary>The action is denied, because the cluster has not yet stayed healthy for the required time.</summary>
     NotStable,
 
     /// <summary>The kubelet is not running on the host, so etcd would not stop or start.</summary>

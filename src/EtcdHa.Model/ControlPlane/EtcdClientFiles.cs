@@ -13,8 +13,8 @@ public sealed record EtcdClientFiles : ICompactJson
     public required string StagingPath { get; init; }
 
     /// <summary>
-    /// The member whose apiserver-etcd-client certificate was copied to the control plane host. Every member has such a certificate, and
-    /// any of them works.
+    /// The member whose apiserver-etcd-client certificate was copied to the control plane host. Each member has its own
+    /// apiserver-etcd-client certificate, and the API server can use any of them.
     /// </summary>
     public required EtcdMember SourceMember { get; init; }
 

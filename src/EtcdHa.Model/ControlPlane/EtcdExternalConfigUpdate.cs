@@ -1,8 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The result of updating and verifying the etcd endpoints of a control plane. This type has no <c>Member</c> property, so piping it to
-/// another cmdlet selects the whole cluster.
+/// The result of updating and verifying the etcd endpoints that a control plane is configured with. If you pipe this object to another
+/// cmdlet, that cmdlet acts on the whole cluster, because the object has no <c>Member</c> property.
 /// </summary>
 public sealed record EtcdExternalConfigUpdate : ICompactJson
 {
@@ -15,7 +15,9 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     /// <summary>The SSH target of the control plane host.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>Where the etcd endpoints were updated, such as the API server's manifest or kubeadm's ClusterConfiguration.</summary>
+    /// <summary>
+    /// The configuration in which the etcd endpoints were updated, such as the API server's manifest or kubeadm's ClusterConfiguration.
+    /// </summary>
     public required EtcdExternalSource Source { get; init; }
 
     /// <summary>The etcd endpoints that the control plane was configured with before the update.</summary>
@@ -24,7 +26,7 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     /// <summary>The etcd endpoints that the control plane is configured with after the update.</summary>
     public required IReadOnlyList<string> Endpoints { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The combined result of all <see cref="Steps"/>.</summary>
+    /// <summary>The overall kind of change, combined from the results of all <see cref="Steps"/>.</summary>
     public required EtcdChange Status { get; init; }
 
     /// <summary>The individual actions of the update, such as writing a file, in the order in which they ran.</summary>

@@ -1,8 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// An etcd endpoint that is in a control plane's configuration or is missing from it. This type has no <c>Member</c> property, so piping it
-/// to another cmdlet selects the whole cluster.
+/// An etcd endpoint that a Kubernetes control plane is configured to use, or a member's endpoint that is missing from the control plane's
+/// configuration. This type has no <c>Member</c> property, so a cmdlet that receives it from the pipeline works on the whole cluster.
 /// </summary>
 public sealed record EtcdExternalEndpoint : ICompactJson
 {
@@ -18,7 +18,8 @@ public sealed record EtcdExternalEndpoint : ICompactJson
     public required EtcdExternalSource Source { get; init; }
 
     /// <summary>
-    /// The etcd URL in the control plane's configuration. If a member is missing from that configuration, this is the member's client URL.
+    /// The etcd URL that the control plane is configured to use. If this object reports a member that is missing from the control plane's
+    /// configuration, the value is that member's client URL.
     /// </summary>
     public required string Endpoint { get; init; }
 

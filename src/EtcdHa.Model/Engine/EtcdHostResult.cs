@@ -17,7 +17,7 @@ public abstract record EtcdHostResult : EtcdMemberResult
     /// <summary>How many of the <see cref="Steps"/> changed something on the host.</summary>
     public int Changed => Steps.Count(s => s.Change != EtcdChange.Unchanged);
 
-    /// <summary>How long the work on the host took, from opening the connection to the host's last response.</summary>
+    /// <summary>How long the command worked on the host, measured from opening the SSH connection until the host's last response.</summary>
     public required TimeSpan Duration { get; init; }
 
     /// <summary>Returns the member name and the status. Derived types use the same format.</summary>

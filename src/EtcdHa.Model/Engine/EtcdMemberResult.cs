@@ -1,8 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The result of a step for one member. <see cref="Topology"/>, <see cref="Member"/> and <see cref="StagingPath"/> have the same names as
-/// the cmdlet parameters, so every result can be piped to the next cmdlet.
+/// The base type of a cmdlet's result for one member. The properties <see cref="Topology"/>, <see cref="Member"/> and
+/// <see cref="StagingPath"/> have the same names as the cmdlets' parameters, so the result can be piped to another cmdlet.
 /// </summary>
 public abstract record EtcdMemberResult : ICompactJson
 {

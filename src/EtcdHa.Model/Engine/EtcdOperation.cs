@@ -12,10 +12,16 @@ public sealed record EtcdOperation : ICompactJson
     /// <summary>The cmdlet that ran.</summary>
     public required string Command { get; init; }
 
-    /// <summary>The topology after the command. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The topology, including any changes that the command made to it. When this object is piped to another cmdlet, that cmdlet uses this
+    /// topology.
+    /// </summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. When this object is piped to another cmdlet, that cmdlet uses this
+    /// staging folder.
+    /// </summary>
     public required string StagingPath { get; init; }
 
     /// <summary>The outcome of the command. Partial means that the command finished, but skipped a host or had another error.</summary>
@@ -32,13 +38,16 @@ public sealed record EtcdOperation : ICompactJson
     /// <summary>Every error that the command reported. The first error is the cause of the failure.</summary>
     public required IReadOnlyList<EtcdOperationError> Errors { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The cluster as it was observed after a failure. Null after other outcomes, and if etcd could not be queried.</summary>
+    /// <summary>
+    /// The state of the cluster's members and quorum after the command failed. Null if the command did not fail, or if etcd could not be
+    /// queried.
+    /// </summary>
     public EtcdQuorum? Quorum { get; init; }
 
     /// <summary>When the command started, in UTC.</summary>
     public required DateTimeOffset StartedAt { get; init; }
 
-    /// <summary>How long the command took, including the confirmation.</summary>
+    /// <summary>How long the command took, including the time spent waiting at the confirmation prompt.</summary>
     public required TimeSpan Duration { get; init; }
 
     /// <summary>Returns a summary, such as <c>Restore-EtcdCluster on prod: Completed</c>.</summary>
@@ -54,6 +63,6 @@ public sealed record EtcdOperationError(string ErrorId, string Message, string R
     /// <summary>The <see cref="ErrorId"/> of an exception that is not an <see cref="EtcdHaException"/>.</summary>
     public const string Unexpected = "UnexpectedError";
 
-    /// <summary>Returns the message.</summary>
+    /// <summary>Returns the error message.</summary>
     public override string ToString() => Message;
 }

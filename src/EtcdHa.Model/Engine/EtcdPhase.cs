@@ -18,13 +18,15 @@ public sealed record EtcdPhase : ICompactJson
     /// <summary>Whether the operation can no longer be rolled back once this phase has started.</summary>
     public bool IsPointOfNoReturn { get; init; }
 
-    /// <summary>The outcome of the phase.</summary>
+    /// <summary>Whether this phase (stage) of the cluster operation completed, failed or did not run.</summary>
     public EtcdPhaseOutcome Outcome { get; init; }
 
-    /// <summary>How long the phase took; zero if it did not start.</summary>
+    /// <summary>How long this phase (stage) of the cluster operation took; zero if the phase did not start.</summary>
     public TimeSpan Duration { get; init; }
 
-    /// <summary>Returns the ID and the outcome, such as <c>swap-data: Completed</c>.</summary>
+    /// <summary>
+    /// Returns the ID and the outcome of this phase (stage) of the cluster operation, such as <c>swap-data: Completed</c>.
+    /// </summary>
     public override string ToString() => $"{Id}: {Outcome}";
 }
 
@@ -40,12 +42,12 @@ public sealed record EtcdPhaseChange(string Target, string Action) : ICompactJso
 /// <summary>The outcome of an <see cref="EtcdPhase"/>.</summary>
 public enum EtcdPhaseOutcome
 {
-    /// <summary>The command ended before it reached this phase.</summary>
+    /// <summary>The command ended before it reached this phase (stage) of the cluster operation.</summary>
     NotStarted,
 
-    /// <summary>The changes were made and verified.</summary>
+    /// <summary>This phase (stage) of the cluster operation made its changes and verified them.</summary>
     Completed,
 
-    /// <summary>The phase failed. Some of its changes may have been made.</summary>
+    /// <summary>This phase (stage) of the cluster operation failed. Some of its changes may have been made.</summary>
     Failed,
 }

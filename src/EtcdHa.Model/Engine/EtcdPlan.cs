@@ -20,12 +20,12 @@ public sealed record EtcdPlan : ICompactJson
     public required bool KeepsQuorum { get; init; }
 
     /// <summary>
-    /// The number of voting members in the cluster's member list. Null if the list was not queried because the plan restarts no running
-    /// member.
+    /// The number of voting members in etcd's member list. Null if the plan restarts no running member, because the member list is not
+    /// queried for such a plan.
     /// </summary>
     public int? Voters { get; init; }
 
-    /// <summary>The options that the plan was created with, in addition to the topology.</summary>
+    /// <summary>The options, other than the topology itself, that were used to create the plan.</summary>
     public EtcdPlanSettings Settings { get; init; } = new();
 
     /// <summary>The topology. For a new cluster, it includes the initial-cluster-token that was generated for the plan.</summary>
@@ -46,7 +46,9 @@ public sealed record EtcdPlan : ICompactJson
     /// <summary>The number of healthy voting members that the cluster needs: a majority.</summary>
     public int Quorum => ((Voters ?? Topology.Members.Count) / 2) + 1;
 
-    /// <summary>One sentence: <c>Plan: 12 to create, 1 to update, 1 restart on 3 hosts; quorum is kept.</c></summary>
+    /// <summary>
+    /// A one-sentence summary of the plan, such as <c>Plan: 12 to create, 1 to update, 1 restart on 3 hosts; quorum is kept.</c>
+    /// </summary>
     public string Summary
     {
         get
@@ -75,7 +77,7 @@ public sealed record EtcdPlan : ICompactJson
         }
     }
 
-    /// <summary>Returns the summary.</summary>
+    /// <summary>Returns the one-sentence summary of the plan.</summary>
     public override string ToString() => Summary;
 
     private static string Pluralize(int count, string noun)

@@ -3,7 +3,9 @@ namespace EtcdHa;
 /// <summary>The phases of an installation, in the order in which a plan runs them.</summary>
 public enum EtcdPlanPhase
 {
-    /// <summary>Writes the topology, configurations and certificates to the staging folder.</summary>
+    /// <summary>
+    /// The installation phase that writes the topology, the kubeadm configurations and the certificates to the staging folder.
+    /// </summary>
     Workstation,
 
     /// <summary>
@@ -17,6 +19,8 @@ public enum EtcdPlanPhase
     /// <summary>Installs the script and the systemd timer of the topology's backup schedule.</summary>
     BackupTimer,
 
-    /// <summary>Creates the data directory and the static pod manifest, which starts etcd.</summary>
+    /// <summary>
+    /// The installation phase that creates etcd's data directory and static pod manifest on the hosts. The kubelet then starts etcd.
+    /// </summary>
     StaticPod,
 }

@@ -6,7 +6,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdPlanSettings : ICompactJson
 {
-    /// <summary>How to handle data left by a previous member.</summary>
+    /// <summary>How to handle etcd data that a previous member left on a host.</summary>
     public EtcdStaleData StaleData { get; init; }
 
     /// <summary>

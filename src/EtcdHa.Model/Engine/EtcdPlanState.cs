@@ -14,13 +14,18 @@ public sealed record EtcdPlanState : ICompactJson
     /// </summary>
     public string? Owner { get; init; }
 
-    /// <summary>Mode in octal, <c>0600</c>; null for a unit and on the workstation.</summary>
+    /// <summary>
+    /// The permissions of the path in octal, such as <c>0600</c>. Null for a systemd unit and for a path on the workstation.
+    /// </summary>
     public string? Mode { get; init; }
 
     /// <summary>The state of a systemd unit, such as <c>active (running)</c>. Null for a file or directory.</summary>
     public string? Unit { get; init; }
 
-    /// <summary>Returns the known properties in one line, such as <c>root:root 0600 sha256 1f2e3d4c5b6a</c>.</summary>
+    /// <summary>
+    /// Returns the unit state, owner, mode and hash in one line, omitting null values. An example is
+    /// <c>root:root 0600 sha256 1f2e3d4c5b6a</c>.
+    /// </summary>
     public override string ToString()
     {
         string?[] parts = [Unit, Owner, Mode, Sha256 is null ? null : "sha256 " + Sha256[..Math.Min(12, Sha256.Length)]];

@@ -12,7 +12,7 @@ public sealed record EtcdPlanStep : ICompactJson
     /// <summary>The member that the step applies to; null for cluster-wide items such as the CA.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The SSH target that the step changes; null for the workstation.</summary>
+    /// <summary>The SSH target of the host that the step changes; null if the step changes the workstation.</summary>
     public string? HostName { get; init; }
 
     /// <summary>A description of the action, such as <c>Place file</c>, <c>Create directory</c> or <c>Restart unit</c>.</summary>

@@ -6,10 +6,15 @@ public sealed record EtcdPlanStepResult : ICompactJson
     /// <summary>The ID of the cmdlet execution that ran the plan.</summary>
     public required string RunId { get; init; }
 
-    /// <summary>The topology, including its initial-cluster-token. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The topology, including its initial-cluster-token. If you pipe this object to another cmdlet, that cmdlet uses this topology.
+    /// </summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, that cmdlet uses this staging
+    /// folder.
+    /// </summary>
     public required string StagingPath { get; init; }
 
     /// <summary>The plan step that this result describes.</summary>

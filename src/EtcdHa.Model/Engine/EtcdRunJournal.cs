@@ -62,7 +62,7 @@ public sealed record EtcdRunJournal : ICompactJson
     /// <summary>The actions that the cmdlet started, in order.</summary>
     public required IReadOnlyList<EtcdRunJournalStep> Steps { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The action that was in progress when the cmdlet stopped or was interrupted; null if none.</summary>
+    /// <summary>The action that was in progress when the cmdlet failed or was interrupted; null if there is no such action.</summary>
     public EtcdRunJournalStep? StepInFlight
         => State == EtcdRunState.Completed ? null : Steps.LastOrDefault(s => s.EndedAt is null || !s.Succeeded);
 

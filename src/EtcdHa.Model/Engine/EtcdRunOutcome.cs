@@ -6,7 +6,7 @@ public enum EtcdRunOutcome
     /// <summary>The command is still in progress.</summary>
     Running,
 
-    /// <summary>Everything was already in the desired state.</summary>
+    /// <summary>The command changed nothing, because everything was already in the desired state.</summary>
     Unchanged,
 
     /// <summary>Every step completed, and all requested checks passed.</summary>

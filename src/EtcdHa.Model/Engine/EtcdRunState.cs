@@ -3,13 +3,15 @@ namespace EtcdHa;
 /// <summary>The current or final state of one execution of a cmdlet, according to its journal.</summary>
 public enum EtcdRunState
 {
-    /// <summary>The command holds its lock and has recently renewed it.</summary>
+    /// <summary>The command is still running: it holds its lock on the host and has recently renewed that lock.</summary>
     Running,
 
     /// <summary>The command finished, and every action that it started succeeded.</summary>
     Completed,
 
-    /// <summary>The command exited after a failed action, or between actions before its work was complete.</summary>
+    /// <summary>
+    /// The command exited before its work was complete. Either an action failed, or the command ended between two actions.
+    /// </summary>
     Failed,
 
     /// <summary>The command was cancelled during an action, for example with Ctrl+C, and exited cleanly.</summary>

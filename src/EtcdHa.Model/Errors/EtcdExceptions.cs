@@ -8,8 +8,8 @@ public sealed class EtcdTopologyException(Exception? cause, EtcdError errorId, p
     public EtcdTopologyException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 
     /// <summary>
-    /// The member that has the invalid setting. The name is prefixed to the message. Null if the setting applies to all members, or if the
-    /// message already names the member.
+    /// The name of the member that has the invalid setting. The error message starts with this name. Null if the setting applies to all
+    /// members, or if the message text already names the member.
     /// </summary>
     public string? Member { get; set; }
 

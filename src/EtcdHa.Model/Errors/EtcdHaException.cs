@@ -31,8 +31,8 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     public object? Subject { get; init; } = arguments.FirstOrDefault();
 
     /// <summary>
-    /// The result of the cluster-changing command that failed with this error, including its phases and all its errors. Null if the error
-    /// occurred outside such a command.
+    /// If this error made a cmdlet fail while it was changing a cluster, the result of that cmdlet, including its steps and all its errors.
+    /// Otherwise null.
     /// </summary>
     public EtcdOperation? Operation { get; set; }
 

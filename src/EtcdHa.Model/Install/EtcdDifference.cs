@@ -12,10 +12,15 @@ public sealed record EtcdDifference : EtcdMemberResult
     /// <summary>The path, systemd unit, etcd flag or member that differs.</summary>
     public required string Target { get; init; }
 
-    /// <summary>Describes the state that the differing item should have according to the topology.</summary>
+    /// <summary>
+    /// The value or state that the topology requires for <see cref="Target"/> (a path, systemd unit, etcd flag or member).
+    /// </summary>
     public required string Expected { get; init; }
 
-    /// <summary>Describes the state that the differing item has on the host. Never includes the content of a private key.</summary>
+    /// <summary>
+    /// The value or state that was found on the host for <see cref="Target"/> (a path, systemd unit, etcd flag or member). Never includes
+    /// the content of a private key.
+    /// </summary>
     public required string Actual { get; init; }
 
     /// <summary>

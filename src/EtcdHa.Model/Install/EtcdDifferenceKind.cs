@@ -6,10 +6,10 @@ public enum EtcdDifferenceKind
     /// <summary>A file or directory is missing, or its content differs.</summary>
     File,
 
-    /// <summary>Owner and group of a file or directory.</summary>
+    /// <summary>A file or directory has the wrong owner or group.</summary>
     Owner,
 
-    /// <summary>Mode of a file or directory.</summary>
+    /// <summary>A file or directory has the wrong permissions (mode).</summary>
     Mode,
 
     /// <summary>A certificate has the wrong fields or issuer, or has expired.</summary>

@@ -5,7 +5,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdFileCheck : EtcdMemberResult
 {
-    /// <summary>The SSH target the check used.</summary>
+    /// <summary>The SSH target of the host on which the file was checked.</summary>
     public required string HostName { get; init; }
 
     /// <summary>The path on the host.</summary>

@@ -9,9 +9,9 @@ public sealed record EtcdKubeadmConfig : EtcdMemberResult
     /// <summary>kubeadm API version, such as <c>v1beta4</c>.</summary>
     public required string ApiVersion { get; init; }
 
-    /// <summary>The file's text.</summary>
+    /// <summary>The text of the member's kubeadmcfg.yaml.</summary>
     public required string Content { get; init; }
 
-    /// <summary>Whether the file was written or was already up to date.</summary>
+    /// <summary>Whether the member's kubeadmcfg.yaml was written or was already up to date.</summary>
     public required EtcdChange Status { get; init; }
 }

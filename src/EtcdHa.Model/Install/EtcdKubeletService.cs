@@ -32,6 +32,6 @@ public sealed record EtcdKubeletService : EtcdHostResult
     /// <summary>The kubelet's cgroup driver: <c>systemd</c> or <c>cgroupfs</c>.</summary>
     public string? CgroupDriver { get; init; }
 
-    /// <summary>systemd's ActiveState of the unit: <c>active</c>.</summary>
+    /// <summary>The state of the kubelet's systemd unit, as systemd reports it in ActiveState, such as <c>active</c>.</summary>
     public required string ActiveState { get; init; }
 }

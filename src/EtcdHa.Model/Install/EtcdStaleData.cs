@@ -10,14 +10,14 @@ public enum EtcdStaleData
     Refuse,
 
     /// <summary>
-    /// Rename an existing etcd data directory by adding a timestamp to its name, unless the data certainly belongs to the member being
-    /// installed. The directory stays on the same file system, and nothing is deleted.
+    /// Rename an existing etcd data directory by adding a timestamp to its name. The directory stays on the same file system, and nothing
+    /// is deleted. A directory that is known to belong to the member being installed is not renamed.
     /// </summary>
     MoveAside,
 
     /// <summary>
-    /// Reuse an existing etcd data directory if its member ID and cluster ID match the topology. The data is reused even if it could come
-    /// from an older cluster with the same IDs. Data with other IDs causes an error.
+    /// Reuse an existing etcd data directory if its member ID and cluster ID match the topology, and report an error if they do not.
+    /// Matching IDs do not rule out that the data comes from an older cluster that had the same IDs.
     /// </summary>
     Adopt,
 }

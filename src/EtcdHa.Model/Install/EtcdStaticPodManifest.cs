@@ -12,9 +12,9 @@ public sealed record EtcdStaticPodManifest : EtcdMemberResult
     /// <summary>SHA-256 of the file, in lower-case hexadecimal, as <c>sha256sum</c> prints it.</summary>
     public required string Sha256 { get; init; }
 
-    /// <summary>The file's text.</summary>
+    /// <summary>The text of the static pod manifest.</summary>
     public required string Content { get; init; }
 
-    /// <summary>Whether the file was written or was already up to date.</summary>
+    /// <summary>Whether the cmdlet wrote the manifest file, or found the file already up to date.</summary>
     public required EtcdChange Status { get; init; }
 }

@@ -6,7 +6,10 @@ public sealed record EtcdAlarm : ICompactJson
     /// <summary>The topology.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, that cmdlet uses this staging
+    /// folder.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>
@@ -20,7 +23,7 @@ public sealed record EtcdAlarm : ICompactJson
     /// </summary>
     public required string MemberId { get; init; }
 
-    /// <summary>The alarm type.</summary>
+    /// <summary>The type of the alarm, such as NoSpace or Corrupt.</summary>
     public required EtcdAlarmKind Alarm { get; init; }
 
     /// <summary>A description of the alarm.</summary>

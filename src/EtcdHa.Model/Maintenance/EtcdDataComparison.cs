@@ -6,26 +6,32 @@ public sealed record EtcdDataComparison : ICompactJson
     /// <summary>The topology.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, that cmdlet uses this staging
+    /// folder.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The member; null if it is not in the topology.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The name in the cluster's member list.</summary>
+    /// <summary>The member's name in etcd's member list.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The result of the comparison.</summary>
+    /// <summary>The result of comparing this member's data with the data of the other members.</summary>
     public required EtcdDataState State { get; init; }
 
-    /// <summary>The hash, as <c>etcdctl endpoint hashkv</c> prints it; null if the member did not report it.</summary>
+    /// <summary>
+    /// The hash of the member's keys, as <c>etcdctl endpoint hashkv</c> prints it; null if the member did not report a hash.
+    /// </summary>
     public uint? Hash { get; init; }
 
-    /// <summary>The revision that was hashed. It is the same for all members.</summary>
+    /// <summary>The etcd revision at which the member's keys were hashed. All members are hashed at the same revision.</summary>
     public long? Revision { get; init; }
 
     /// <summary>
-    /// The revision up to which the member has compacted its history. Hashes are comparable only if this revision is the same.
+    /// The revision up to which the member has compacted its history. The data hashes of two members can be compared only if both members
+    /// have compacted up to the same revision.
     /// </summary>
     public long? CompactRevision { get; init; }
 

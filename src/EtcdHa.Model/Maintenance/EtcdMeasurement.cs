@@ -3,25 +3,28 @@ namespace EtcdHa;
 /// <summary>A metric of a member, with the limit that the etcd documentation recommends.</summary>
 public sealed record EtcdMeasurement : EtcdMemberResult
 {
-    /// <summary>What was measured.</summary>
+    /// <summary>The etcd metric that was measured.</summary>
     public required EtcdMetric Metric { get; init; }
 
     /// <summary>
-    /// The peer that a round-trip time was measured to; empty for other metrics. The value is the peer's name, or its member ID if the
-    /// peer's own metrics were not read.
+    /// For a round-trip time metric, the other member to which the time was measured; empty for all other metrics. That member is
+    /// identified by its name, or by its member ID if its own metrics were not read.
     /// </summary>
     public string Peer { get; init; } = "";
 
-    /// <summary>The value, in <see cref="Unit"/>.</summary>
+    /// <summary>The measured value of the metric. <see cref="Unit"/> gives its unit.</summary>
     public required double Value { get; init; }
 
-    /// <summary>The highest acceptable value; null if the etcd documentation gives no limit.</summary>
+    /// <summary>The highest acceptable value of the metric; null if the etcd documentation gives no limit.</summary>
     public double? Limit { get; init; }
 
-    /// <summary>The unit of the value: <c>s</c>, <c>%</c> or <c>in 15 min</c>; empty for a plain count.</summary>
+    /// <summary>
+    /// The unit of the measured value: <c>s</c> for seconds, <c>%</c> for a percentage, or <c>in 15 min</c> for a count within 15 minutes.
+    /// Empty for a plain count.
+    /// </summary>
     public string Unit { get; init; } = "";
 
-    /// <summary>Whether the value is within its limit. True if there is no limit.</summary>
+    /// <summary>Whether the measured value is at or below <see cref="Limit"/>. True if the metric has no limit.</summary>
     public bool Passed => !(Value > Limit);
 
     /// <summary>Returns the member name and the metric.</summary>

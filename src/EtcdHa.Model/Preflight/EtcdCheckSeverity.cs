@@ -11,9 +11,11 @@ public enum EtcdCheckSeverity
     /// <summary>The finding is informational, not a problem.</summary>
     Information,
 
-    /// <summary>The cluster can be installed, but the finding may cause problems later, or a later step has to fix it.</summary>
+    /// <summary>
+    /// The cluster can be installed, but the finding may cause problems later, or must be fixed by a later step of the installation.
+    /// </summary>
     Warning,
 
-    /// <summary>The cluster cannot be installed, or would lose data or availability.</summary>
+    /// <summary>The finding prevents installing the cluster, or would cause the cluster to lose data or availability.</summary>
     Error,
 }

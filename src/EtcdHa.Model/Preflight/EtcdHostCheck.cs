@@ -3,10 +3,10 @@ namespace EtcdHa;
 /// <summary>The result of one preflight check on one host.</summary>
 public sealed record EtcdHostCheck : EtcdMemberResult
 {
-    /// <summary>The SSH target the check used.</summary>
+    /// <summary>The SSH target through which the host was checked.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>What was checked.</summary>
+    /// <summary>The preflight check that produced this result.</summary>
     public required EtcdHostCheckKind Check { get; init; }
 
     /// <summary>
@@ -33,8 +33,8 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     public object? Value { get; init; }
 
     /// <summary>
-    /// Whether installing the cluster fixes this problem. The installation does so by replacing the files that differ from the desired
-    /// state.
+    /// Whether installing the cluster fixes the problem that the preflight check found. An installation fixes such a problem by replacing
+    /// the files that differ from the desired state.
     /// </summary>
     public bool IsFixedByInstall { get; init; }
 

@@ -23,18 +23,21 @@ public sealed record EtcdClusterRestore : ICompactJson
     /// </summary>
     public long? RestoredRevision { get; init; }
 
-    /// <summary>The index of the last restored entry of the old cluster's Raft log.</summary>
+    /// <summary>
+    /// The Raft index of the last log entry that the restored data contains. The index refers to the cluster's log before the restore.
+    /// </summary>
     public ulong? RestoredIndex { get; init; }
 
     /// <summary>
-    /// The Raft term of the last restored Raft log entry (see <see cref="RestoredIndex"/>). Null for etcd 3.4, or if the term is unknown.
+    /// The Raft term of the last log entry that the restored data contains. <see cref="RestoredIndex"/> is the index of that entry. Null
+    /// for etcd 3.4, or if the term is unknown.
     /// </summary>
     public ulong? RestoredTerm { get; init; }
 
     /// <summary>
-    /// The highest etcd revision that was found before the restore. Both the source of the restore and the data on the hosts were searched.
-    /// Revisions after RestoredRevision exist only in the old data directories that the restore moved aside. A host that is lost may have
-    /// had an even higher revision.
+    /// The highest etcd revision that existed before the restore, either in the restore's source or in the data on a reachable host. If
+    /// this revision is higher than RestoredRevision, the newer writes exist only in the old data directories that the restore renamed. A
+    /// lost host may have had an even higher revision.
     /// </summary>
     public long NewestKnownRevision { get; init; }
 
@@ -43,15 +46,15 @@ public sealed record EtcdClusterRestore : ICompactJson
     /// </summary>
     public required long Revision { get; init; }
 
-    /// <summary>The number of voting members.</summary>
+    /// <summary>The number of voting members in the restored cluster.</summary>
     public required int Voters { get; init; }
 
-    /// <summary>The number of healthy voting members.</summary>
+    /// <summary>The number of voting members that are healthy after the restore.</summary>
     public required int Serving { get; init; }
 
     /// <summary>The duration of the restore, from the first inspection of the hosts to the final verification.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>Returns the cluster name and the source.</summary>
+    /// <summary>Returns the cluster name, and the snapshot file or member that the cluster was restored from.</summary>
     public override string ToString() => $"{Topology}: restored from {Source}";
 }

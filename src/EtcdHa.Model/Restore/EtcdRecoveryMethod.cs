@@ -1,9 +1,12 @@
 namespace EtcdHa;
 
-/// <summary>A method of recovering a cluster, in order of increasing data loss.</summary>
+/// <summary>A method of recovering a cluster. The values are listed from the least to the most data loss.</summary>
 public enum EtcdRecoveryMethod
 {
-    /// <summary>Start the members' hosts, kubelets and etcd again. This method applies if the members' data may still be intact.</summary>
+    /// <summary>
+    /// Start the members again: their hosts, their kubelets and etcd. This recovery method applies if the members' data may still be
+    /// intact.
+    /// </summary>
     Start,
 
     /// <summary>Replace a member's data with a copy from the healthy members: <c>Repair-EtcdMember</c>.</summary>

@@ -1,7 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The format of the configuration with which the kubelet runs static pods. Each format follows one version of the kubeadm HA etcd guide.
+/// How the kubelet is configured to run the etcd static pod: by command-line flags or by a configuration file. Each value follows one
+/// version of the kubeadm HA etcd guide.
 /// </summary>
 public enum EtcdKubeletGeneration
 {

@@ -6,10 +6,13 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdKubeletOptions : ICompactJson
 {
-    /// <summary>The systemd drop-in. Default: /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf.</summary>
+    /// <summary>
+    /// The path of the kubelet's systemd drop-in file on the hosts. Default:
+    /// /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf.
+    /// </summary>
     public string? DropInPath { get; init; }
 
-    /// <summary>The KubeletConfiguration file. Default: /etc/kubernetes/kubelet-etcd.yaml.</summary>
+    /// <summary>The path of the KubeletConfiguration file on the hosts. Default: /etc/kubernetes/kubelet-etcd.yaml.</summary>
     public string? ConfigPath { get; init; }
 
     /// <summary>

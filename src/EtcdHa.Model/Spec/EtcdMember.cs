@@ -41,7 +41,9 @@ public sealed record EtcdMember : ICompactJson
     /// </summary>
     public string? DnsName { get; init; }
 
-    /// <summary>The SSH target of the host. If null, the address is used with the topology's SSH settings.</summary>
+    /// <summary>
+    /// How to connect to the member's host over SSH. If null, EtcdHa connects to the member's IP address with the topology's SSH settings.
+    /// </summary>
     public EtcdSshTarget? SshTarget { get; init; }
 
     /// <summary>The client port; null to use the topology's client port.</summary>

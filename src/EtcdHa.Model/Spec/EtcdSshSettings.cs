@@ -10,7 +10,7 @@ public sealed record EtcdSshSettings : EtcdSshOptions
     {
     }
 
-    /// <summary>Creates shared settings from the options of a target.</summary>
+    /// <summary>Creates the SSH settings for all hosts of a topology by copying the options of one SSH target.</summary>
     /// <param name="target">The target to copy. Its host name and secrets are not copied.</param>
     public EtcdSshSettings(EtcdSshTarget target)
         : base(target)

@@ -74,8 +74,9 @@ public sealed record EtcdTopology : ICompactJson
     public TimeSpan CaCertificateValidity { get; init; } = TimeSpan.FromHours(87600);
 
     /// <summary>
-    /// The member whose host has the CA's private key, or <c>none</c>. If null, the installation of a new cluster selects the first member
-    /// and records that choice. For an existing cluster, null leaves the key where it is and copies it to no host.
+    /// The name of the member whose host stores the CA's private key, or <c>none</c> if no host stores the key. If the value is null when a
+    /// new cluster is installed, EtcdHa chooses the first member and records its name. If the value is null for an existing cluster, EtcdHa
+    /// does not copy or move the key.
     /// </summary>
     public string? CaKeyHost { get; init; }
 
@@ -91,7 +92,10 @@ public sealed record EtcdTopology : ICompactJson
     /// </summary>
     public TimeSpan HealthCheckTimeout { get; init; } = TimeSpan.FromMinutes(4);
 
-    /// <summary>Extra etcd arguments, added after the arguments from the kubeadm HA etcd guide. Duplicates are kept.</summary>
+    /// <summary>
+    /// Extra etcd arguments for all members. They follow the etcd arguments that the kubeadm HA etcd guide specifies. An argument that is
+    /// listed more than once is not deduplicated.
+    /// </summary>
     public IReadOnlyList<EtcdNameValue> ExtraArgs { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdNameValue>();
 
     /// <summary>Extra environment variables of the etcd container.</summary>
@@ -105,15 +109,16 @@ public sealed record EtcdTopology : ICompactJson
     public IReadOnlyList<string> PeerCertSans { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>
-    /// The <c>initial-cluster-token</c>, or null to omit it as the kubeadm HA etcd guide does. By default, each installation gets a unique
-    /// token. Two installations with the same addresses and token have the same member and cluster IDs, so a stale data directory could
-    /// join the new cluster.
+    /// The value of etcd's <c>initial-cluster-token</c> flag. Null omits the flag, as the kubeadm HA etcd guide does. By default, EtcdHa
+    /// generates a unique token for each installation. Without a unique token, a cluster that is reinstalled on the same addresses gets the
+    /// same member and cluster IDs. A member with data from the old cluster could then join the new cluster.
     /// </summary>
     public string? InitialClusterToken { get; init; }
 
     /// <summary>
-    /// Whether <c>New-EtcdTopology</c> generated the initial-cluster-token. A generated token is replaced by the token in the staging
-    /// folder, if that folder belongs to the same members. Repeating the installation commands therefore writes identical files.
+    /// Whether <c>New-EtcdTopology</c> generated the initial-cluster-token. If so, and the staging folder already has a token for the same
+    /// members, cmdlets use the staging folder's token instead. Running the same installation commands again therefore generates identical
+    /// files.
     /// </summary>
     public bool IsTokenGenerated { get; init; }
 

@@ -22,7 +22,8 @@ public enum EtcdClusterState
     Unknown,
 
     /// <summary>
-    /// The cluster has lost quorum: too few members are healthy, or a reachable member has no leader and no other member is healthy.
+    /// The cluster has lost quorum. This state is reported in two cases: too few members are healthy; or no member is healthy, and a
+    /// reachable member reports that it has no leader.
     /// </summary>
     NoQuorum,
 }

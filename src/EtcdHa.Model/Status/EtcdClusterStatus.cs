@@ -33,7 +33,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The etcd versions that the members run.</summary>
     public IReadOnlyList<string> Versions { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>The etcd maintainers' advisories for the running versions.</summary>
+    /// <summary>The warnings that the etcd maintainers have published about the etcd versions that the members run.</summary>
     public IReadOnlyList<string> Advisories { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>The size in bytes of the database that is closest to its quota; null if no member reported a size.</summary>
@@ -51,7 +51,10 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// </summary>
     public DateTimeOffset? CertificateNotAfter { get; init; }
 
-    /// <summary>Whether the topology lists control plane hosts and the API server's certificate was checked on each of them.</summary>
+    /// <summary>
+    /// Whether the API server's etcd client certificate was checked on every control plane host in the topology. False if the topology
+    /// lists no control plane hosts.
+    /// </summary>
     public bool IsControlPlaneChecked { get; init; }
 
     /// <summary>When the newest verified backup was taken, in UTC; null if there is none or no backup folder was specified.</summary>
@@ -69,7 +72,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>Descriptions of the cluster's problems, most severe first.</summary>
     public IReadOnlyList<string> Problems { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>The problems in one line; empty when there is none.</summary>
+    /// <summary>The descriptions of the cluster's problems, joined into one line; empty if the cluster has no problems.</summary>
     public string Reason => string.Join("; ", Problems);
 
     /// <summary>Notes about what was not checked. A note does not change <see cref="State"/>.</summary>

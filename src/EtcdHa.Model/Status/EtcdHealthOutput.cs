@@ -1,6 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>The format of a V3 health report, equivalent to etcdctl's <c>--write-out</c>.</summary>
+/// <summary>
+/// The output format of a health report that imitates <c>etcdctl endpoint health</c> (API version 3). The values correspond to etcdctl's
+/// <c>--write-out</c> option.
+/// </summary>
 public enum EtcdHealthOutput
 {
     /// <summary>The health report has one sentence per endpoint.</summary>

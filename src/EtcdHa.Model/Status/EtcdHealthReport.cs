@@ -5,10 +5,13 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdHealthReport : ICompactJson
 {
-    /// <summary>The etcdctl API version whose output the report reproduces.</summary>
+    /// <summary>The etcdctl API version (v2 or v3) whose health check output this report imitates.</summary>
     public required EtcdHealthStyle Style { get; init; }
 
-    /// <summary>The output format; always <see cref="EtcdHealthOutput.Simple"/> for V2.</summary>
+    /// <summary>
+    /// The etcdctl output format that this report imitates. For the etcdctl v2 API, the format is always
+    /// <see cref="EtcdHealthOutput.Simple"/>.
+    /// </summary>
     public required EtcdHealthOutput Output { get; init; }
 
     /// <summary>All lines that etcdctl would print, to standard output and standard error, in order.</summary>
@@ -18,13 +21,17 @@ public sealed record EtcdHealthReport : ICompactJson
     public required IReadOnlyList<string> OutputLines { get; init => field = IndexedList.Of(value); }
 
     /// <summary>
-    /// The lines that etcdctl writes to standard error: for V3, the unhealthy endpoints and the final line. Empty for V2.
+    /// The lines that etcdctl would write to standard error. With the etcdctl v3 API, these lines name the unhealthy endpoints and end with
+    /// the overall error. With the v2 API, the list is empty.
     /// </summary>
     public required IReadOnlyList<string> ErrorLines { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>etcdctl's exit code: 0 when all is healthy; else 1 for V3, 5 for V2.</summary>
+    /// <summary>
+    /// The exit code that etcdctl would return. It is 0 if the health check passed. After a failed check, it is 1 with the etcdctl v3 API
+    /// and 5 with the v2 API.
+    /// </summary>
     public required int ExitCode { get; init; }
 
-    /// <summary>Returns the lines, separated by LF.</summary>
+    /// <summary>Returns all lines of the health report as one string, separated by line feeds.</summary>
     public override string ToString() => string.Join('\n', Lines);
 }

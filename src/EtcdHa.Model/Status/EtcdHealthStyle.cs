@@ -4,11 +4,11 @@ namespace EtcdHa;
 public enum EtcdHealthStyle
 {
     /// <summary>
-    /// <c>ETCDCTL_API=2 etcdctl cluster-health</c>, which the kubeadm HA etcd guide used up to Kubernetes 1.13: one line per member, then
-    /// one line for the cluster.
+    /// The output of <c>ETCDCTL_API=2 etcdctl cluster-health</c>, which has one line per member and then one line for the cluster. The
+    /// kubeadm HA etcd guide used this command up to Kubernetes 1.13.
     /// </summary>
     V2,
 
-    /// <summary><c>ETCDCTL_API=3 etcdctl endpoint health</c>: one line per endpoint.</summary>
+    /// <summary>The output of <c>ETCDCTL_API=3 etcdctl endpoint health</c>, which has one line per endpoint.</summary>
     V3,
 }

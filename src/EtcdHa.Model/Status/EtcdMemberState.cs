@@ -30,7 +30,8 @@ public enum EtcdMemberState
     DataLost,
 
     /// <summary>
-    /// The member's data is on an unmounted file system, or in a different directory than the topology specifies. Do not repair the member.
+    /// The member's data is on an unmounted file system, or in a different directory than the topology specifies. The data is not lost, so
+    /// do not run Repair-EtcdMember.
     /// </summary>
     DataUnavailable,
 

@@ -6,7 +6,10 @@ public sealed record EtcdMemberStatus : ICompactJson
     /// <summary>The topology of the cluster.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, the path binds to
+    /// -StagingPath.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The matching member of the topology; null if the member is not in the topology.</summary>
@@ -43,11 +46,14 @@ public sealed record EtcdMemberStatus : ICompactJson
     public string ContainerId { get; init; } = "";
 
     /// <summary>
-    /// The owner of the data on the host, based on the IDs of the running cluster; null if the host could not be inspected.
+    /// Which member and cluster the etcd data on the host belongs to; null if the host could not be inspected. The IDs in the data are
+    /// compared with the IDs of the running cluster.
     /// </summary>
     public EtcdDataOwner? Data { get; init; }
 
-    /// <summary>The reason for the state; empty if the member is healthy and can restart safely.</summary>
+    /// <summary>
+    /// Explains why the member is in its current <see cref="State"/>; empty if the member is healthy and can restart safely.
+    /// </summary>
     public string Reason { get; init; } = "";
 
     /// <summary>The command that fixes the problem; empty if the member is healthy and can restart safely.</summary>

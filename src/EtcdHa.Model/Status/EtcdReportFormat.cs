@@ -12,6 +12,6 @@ public enum EtcdReportFormat
     /// <summary>JSON with a documented, versioned schema.</summary>
     Json,
 
-    /// <summary>Both formats, in the same folder: <c>name.html</c> and <c>name.json</c>.</summary>
+    /// <summary>Both an HTML file and a JSON file, in the same folder: <c>name.html</c> and <c>name.json</c>.</summary>
     Both,
 }

@@ -25,7 +25,7 @@ public enum EtcdSshHostKeyStatus
 /// </summary>
 public sealed record EtcdSshHostKey : ICompactJson
 {
-    /// <summary>The host: address or DNS name.</summary>
+    /// <summary>The IP address or DNS name of the host that presented the key.</summary>
     public required string HostName { get; init; }
 
     /// <summary>sshd's port.</summary>
@@ -43,7 +43,10 @@ public sealed record EtcdSshHostKey : ICompactJson
     /// <summary>The result of checking the key against known_hosts.</summary>
     public required EtcdSshHostKeyStatus Status { get; init; }
 
-    /// <summary>The <c>file:line</c> of the known_hosts entry that determined the status; null if there is none.</summary>
+    /// <summary>
+    /// The location of the known_hosts entry that trusts, contradicts or revokes this host key, as <c>file:line</c>. Null if there is no
+    /// such entry.
+    /// </summary>
     public string? KnownHostsLocation { get; init; }
 
     /// <summary>

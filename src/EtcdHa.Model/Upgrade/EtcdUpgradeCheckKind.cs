@@ -15,21 +15,26 @@ public enum EtcdUpgradeCheckKind
     /// <summary>Whether all members run the same etcd version. Mixed versions mean that an upgrade is in progress.</summary>
     Version,
 
-    /// <summary>Whether the new etcd version accepts the topology's arguments, and which arguments it has renamed.</summary>
+    /// <summary>
+    /// Checks whether the new etcd version accepts the etcd arguments in the topology, and reports arguments that have a different name in
+    /// that version.
+    /// </summary>
     Arguments,
 
-    /// <summary>Whether etcd authentication is enabled. It must be disabled when changing between etcd 3.4 and 3.5.</summary>
+    /// <summary>
+    /// Checks whether etcd authentication is enabled. Authentication must be disabled for an upgrade or downgrade between etcd 3.4 and 3.5.
+    /// </summary>
     Authentication,
 
-    /// <summary>Whether the hosts already have the images or need to pull them.</summary>
+    /// <summary>Checks whether the hosts already have the container images that the etcd upgrade needs, or must pull them.</summary>
     Image,
 
-    /// <summary>Whether the hosts have enough free disk space.</summary>
+    /// <summary>Checks whether the hosts have enough free disk space for the etcd upgrade.</summary>
     DiskSpace,
 
     /// <summary>Reports any advisories that the etcd maintainers have published for the new etcd version.</summary>
     Advisory,
 
-    /// <summary>Reports up to which point the upgrade can still be rolled back.</summary>
+    /// <summary>Reports the last point during the etcd upgrade at which a rollback to the old version is still possible.</summary>
     Rollback,
 }

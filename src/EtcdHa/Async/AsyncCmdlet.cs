@@ -10,15 +10,18 @@ namespace EtcdHa.Async;
 /// </summary>
 public abstract class AsyncCmdlet : PSCmdlet, IDisposable
 {
-    // These two token sources are never disposed, because Ctrl+C may still use them while the cmdlet ends. They have no timer or wait
-    // handle, so nothing leaks.
+    // The two CancellationTokenSource fields below are never disposed, because the Ctrl+C handler may still use them while the cmdlet ends.
+    // They have no timer or wait handle, so nothing leaks.
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _work = new();
 
     /// <summary>Runs <c>BeginProcessingAsync</c>.</summary>
     protected override void BeginProcessing() => Run(BeginProcessingAsync);
 
-    /// <summary>Runs <c>ProcessRecordAsync</c>. An override that only collects input need not call it.</summary>
+    /// <summary>
+    /// Runs <c>ProcessRecordAsync</c>. A derived cmdlet that only collects pipeline input can override this method without calling the base
+    /// method.
+    /// </summary>
     protected override void ProcessRecord() => Run(ProcessRecordAsync);
 
     /// <summary>Runs <c>EndProcessingAsync</c>.</summary>
@@ -60,7 +63,8 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     private protected bool IsWhatIf => MyInvocation.BoundParameters.TryGetValue("WhatIf", out object? given)
         ? LanguagePrimitives.IsTrue(given) : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
 
-    // A non-interactive PowerShell host either has no user interface or throws one of these exceptions.
+    // Prompts the user for a secret. Returns null if PowerShell is not interactive. A non-interactive PowerShell host either has no user
+    // interface, or throws one of the exceptions that this method catches.
     internal SecureString? PromptForSecret(string question)
     {
         try

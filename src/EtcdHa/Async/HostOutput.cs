@@ -2,8 +2,8 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Async;
 
-/// <summary>The output of the work on one host: results, log messages and progress.</summary>
-/// <param name="write">Writes an output object, either immediately or after the output of the preceding hosts.</param>
+/// <summary>Receives everything that a cmdlet outputs while it works on one host: result objects, log messages and progress.</summary>
+/// <param name="write">Writes a result object to the pipeline, either immediately or after the results of all earlier hosts.</param>
 internal sealed class HostOutput(IPipeline pipeline, IProgress<string> progress, Action<object> write)
 {
     /// <summary>The log for this host. Each verbose message is also shown as the host's progress text.</summary>

@@ -1,10 +1,10 @@
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Shows the progress of a command on many hosts, with a parent activity and a child activity for each active host. A host's status is
-/// written at most ten times per second, but its completion is always written.
+/// Shows the progress of a command that works on many hosts: one overall progress bar, and one progress bar for each active host. A host's
+/// progress bar is updated at most ten times per second, but the update that completes the bar is never skipped.
 /// </summary>
-/// <param name="count">The expected number of hosts. More can be started.</param>
+/// <param name="count">The expected number of hosts. The command may work on more hosts than this.</param>
 internal sealed class HostProgress(IPipeline pipeline, string activity, int count, TimeProvider clock, string unit = "hosts")
 {
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);

@@ -32,7 +32,7 @@ internal interface IPipeline
     /// <summary>Writes a verbose message, which must not contain a secret.</summary>
     void WriteVerbose(string text);
 
-    /// <summary>Writes protocol details, which must not contain a secret.</summary>
+    /// <summary>Writes a debug message, which must not contain a secret.</summary>
     void WriteDebug(string text);
 
     /// <inheritdoc cref="Cmdlet.WriteInformation(InformationRecord)"/>

@@ -27,7 +27,10 @@ internal sealed class OrderedRows(IPipeline pipeline, int hosts)
         }
     }
 
-    /// <summary>Marks a host as done. If later hosts were waiting for this host, writes their buffered output to the pipeline.</summary>
+    /// <summary>
+    /// Records that a host will produce no more output. Output is written in host order, so this call may also write the buffered output of
+    /// the following hosts to the pipeline.
+    /// </summary>
     public void End(int host)
     {
         lock (_waiting)

@@ -123,8 +123,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
     [DoesNotReturn]
     public void ThrowTerminatingError(ErrorRecord error) => throw new TerminatingErrorException(error);
 
-    // Waits until the cmdlet's asynchronous code requests its next PowerShell call, such as WriteObject. Shows a generic progress bar if
-    // the wait is long and that code reports no progress.
+    // Waits until the cmdlet's asynchronous code requests its next PowerShell call, such as WriteObject. During a long wait, shows a
+    // generic progress bar, unless the cmdlet already shows its own progress bar.
     private Action? NextCall()
     {
         Action? call;
@@ -152,9 +152,11 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
 
     private Task<T> InvokeOnPipelineThread<T>(Func<T> question)
     {
-        // Run continuations asynchronously. Otherwise the code that awaits the answer would continue on the pipeline thread.
+        // Run continuations asynchronously. Without this option, the code that awaits this task would resume on PowerShell's pipeline
+        // thread.
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        // If the cmdlet is cancelled, stop waiting for the pipeline thread's answer, because that answer will never come.
+        // If the cmdlet is cancelled, cancel this task too. The pipeline thread will no longer run the queued call, so the task would never
+        // complete.
         CancellationTokenRegistration registration = work.Token.Register(() => answer.TrySetCanceled(work.Token));
         Post(() =>
         {
@@ -237,8 +239,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
         catch (OperationCanceledException e)
         {
-            // A cancellation that the user did not request comes from an internal timeout. Report it, or the command would appear to have
-            // succeeded.
+            // The user did not cancel the command, so an internal timeout caused this exception. Report the timeout as an error. Without an
+            // error, the command would appear to have succeeded.
             cmdlet.Terminate(ErrorRecords.From(new TimeoutException(e.Message, e), null));
         }
         catch (Exception e)

@@ -3,7 +3,7 @@ using EtcdHa.Core.Transport.Ssh.Connections;
 
 namespace EtcdHa.Async;
 
-/// <summary>Asks for passphrases through the pipeline, one question at a time.</summary>
+/// <summary>Prompts the PowerShell user for the passphrases of SSH private keys. Only one prompt is shown at a time.</summary>
 internal sealed class PipelineSecretPrompt(IPipeline pipeline) : ISshSecretPrompt
 {
     /// <inheritdoc/>

@@ -11,7 +11,8 @@ namespace EtcdHa.Async;
 /// </summary>
 internal static class RunspaceConnections
 {
-    // A runspace runs one top-level pipeline at a time. Runspaces do not share connections.
+    // The shared SSH connections of each PowerShell runspace. A runspace runs only one top-level pipeline at a time, so the runspace's
+    // connections are also that pipeline's connections.
     private static readonly ConditionalWeakTable<Runspace, SshConnectionLeases> Leases = [];
 
     /// <summary>

@@ -4,7 +4,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes the intervals that a backup schedule allows.</summary>
+/// <summary>Provides tab completion for the allowed intervals between scheduled backups.</summary>
 public sealed class BackupIntervalCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

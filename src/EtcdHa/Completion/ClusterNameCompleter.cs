@@ -3,7 +3,7 @@ using System.Management.Automation.Language;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes the name of the cluster that the command line refers to.</summary>
+/// <summary>Provides tab completion for a cluster name, using the topology that the command being typed refers to.</summary>
 public sealed class ClusterNameCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

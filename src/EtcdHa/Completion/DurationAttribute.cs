@@ -2,8 +2,10 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Marks a timeout or a pause. The parameter takes a <see cref="TimeSpan"/>, a duration such as <c>90s</c> or <c>5m</c>, or a
-/// number of seconds.</summary>
+/// <summary>
+/// Marks a cmdlet parameter that specifies a timeout or a pause. The parameter accepts a <see cref="TimeSpan"/>, a duration such as
+/// <c>90s</c> or <c>5m</c>, or a number of seconds.
+/// </summary>
 /// <param name="minimumSeconds">The shortest allowed duration.</param>
 /// <param name="maximumSeconds">The longest allowed duration.</param>
 [AttributeUsage(AttributeTargets.Property)]
@@ -12,7 +14,8 @@ public sealed class DurationAttribute(int minimumSeconds, int maximumSeconds) : 
     private readonly bool _checksRange = true;
 
     /// <summary>
-    /// Accepts any duration without a range check. Use it for a parameter whose range is checked later, when the topology is validated.
+    /// Marks a parameter that accepts a duration of any length. Use this constructor if the allowed range is checked later, when the
+    /// topology is validated.
     /// </summary>
     public DurationAttribute() : this(0, 0) => _checksRange = false;
 

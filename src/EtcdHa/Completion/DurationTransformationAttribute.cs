@@ -4,13 +4,14 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Lets a <see cref="TimeSpan"/> parameter accept kubeadm durations, such as <c>8760h</c> or <c>1h30m</c>, and days, such as <c>365d</c>. A
-/// number without a unit means seconds if the parameter allows that, and is refused otherwise. PowerShell would read it as ticks of 100 ns.
+/// Lets a <see cref="TimeSpan"/> parameter accept kubeadm durations, such as <c>8760h</c> or <c>1h30m</c>, and days, such as <c>365d</c>.
+/// Depending on the parameter, a number without a unit is either read as seconds or refused. Without this attribute, PowerShell would read
+/// such a number as ticks of 100 ns.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public class DurationTransformationAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Whether a number without a unit means seconds.</summary>
+    /// <summary>Whether a duration that is given as a number without a unit, such as 30, is read as seconds.</summary>
     private protected virtual bool BareIsSeconds => false;
 
     /// <summary>Parses a kubeadm duration or the .NET format <c>d.hh:mm:ss</c>. Returns a TimeSpan unchanged.</summary>

@@ -4,7 +4,9 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes the name of an extra etcd argument, including the <c>=</c>, from the flags of the newest etcd.</summary>
+/// <summary>
+/// Provides tab completion for extra etcd arguments. It offers the flag names of the newest etcd version, each followed by <c>=</c>.
+/// </summary>
 public sealed class EtcdFlagCompleter : ValueCompleter
 {
     private protected override string Typed(string word) => word.TrimStart('-');

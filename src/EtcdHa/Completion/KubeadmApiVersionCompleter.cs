@@ -4,7 +4,10 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes kubeadm API versions, newest first. With -KubernetesVersion, offers only those that this version supports.</summary>
+/// <summary>
+/// Provides tab completion for kubeadm API versions, newest first. If -KubernetesVersion is given, only the API versions that this
+/// Kubernetes version supports are offered.
+/// </summary>
 public sealed class KubeadmApiVersionCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

@@ -4,13 +4,16 @@ using System.Reflection;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Lets a parameter accept a hashtable, such as <c>@{ Name = 'infra0'; Address = '10.0.0.6' }</c>. The entries are passed as parameters to
-/// the given cmdlet, such as New-EtcdMember, which creates the value.
+/// Lets a parameter accept a hashtable, such as <c>@{ Name = 'infra0'; Address = '10.0.0.6' }</c>. The attribute names a cmdlet, such as
+/// New-EtcdMember. That cmdlet is called with the hashtable's entries as arguments, and its output becomes the parameter's value.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribute
 {
-    /// <summary>Creates an object from each hashtable. PowerShell converts any other input.</summary>
+    /// <summary>
+    /// Converts each hashtable in the argument to an object, by passing its entries to the cmdlet that this attribute names. Other
+    /// arguments are left for PowerShell to convert.
+    /// </summary>
     /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the parameters.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
@@ -45,7 +48,8 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
     internal static ArgumentTransformationMetadataException Refusal(Exception cause) => new(
         cause is EtcdHaException { RecommendedAction: { } action } ? $"{cause.Message.TrimEnd('.')}. {action}" : cause.Message, cause);
 
-    // Checks whether the hashtable lacks a mandatory parameter of the cmdlet. Without this check, PowerShell would prompt for the value.
+    // Checks whether a cmdlet parameter is mandatory but missing from the user's hashtable. Without this check, PowerShell would prompt for
+    // the missing value.
     private static bool IsMissing(PropertyInfo parameter, IDictionary given)
     {
         string[] names = [parameter.Name, .. parameter.GetCustomAttribute<AliasAttribute>()?.AliasNames ?? []];

@@ -4,7 +4,8 @@ using System.Management.Automation.Language;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Completes a host for parameters that accept a member's host. The members' hosts are listed before those in the SSH configuration.
+/// Provides tab completion for parameters that take the host of a member. Suggests the members' hosts first, and then the hosts in the
+/// user's SSH configuration.
 /// </summary>
 public sealed class MemberHostCompleter : SshHostCompleter
 {

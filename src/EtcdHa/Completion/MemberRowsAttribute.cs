@@ -5,15 +5,15 @@ using EtcdHa.Commands;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Lets a member parameter accept the input of New-EtcdMember: hashtables of its parameters, and objects with matching properties, such as
-/// rows from Import-Csv.
+/// Lets a parameter of type EtcdMember also accept hashtables and other objects, such as rows from Import-Csv. Their keys or properties
+/// must be named like the parameters of New-EtcdMember.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 {
-    // PowerShell silently skips a piped object that it cannot bind, so an invalid input row would drop a member unnoticed. An invalid row
-    // is therefore converted to a placeholder member. This table stores the validation error of each placeholder, and the cmdlet reads the
-    // error with RefusalOf.
+    // Stores the validation error of each invalid input row, such as a CSV row. PowerShell silently skips piped input that it cannot
+    // convert, so a member would be lost unnoticed. To prevent this, an invalid row is converted to a placeholder member, which is the key
+    // in this table. The cmdlet then calls RefusalOf to get the error.
     private static readonly ConditionalWeakTable<EtcdMember, Exception> Refused = [];
 
     /// <summary>

@@ -3,7 +3,7 @@ using System.Management.Automation.Language;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes the default endpoints of the container runtimes.</summary>
+/// <summary>Provides tab completion for the default CRI socket URLs of containerd, CRI-O and cri-dockerd.</summary>
 public sealed class RuntimeEndpointCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command) =>

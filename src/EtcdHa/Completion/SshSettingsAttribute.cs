@@ -8,7 +8,9 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>Creates SSH settings from a hashtable. PowerShell converts any other input.</summary>
+    /// <summary>
+    /// Converts a hashtable argument to SSH settings. An argument that is not a hashtable is returned unchanged, for PowerShell to convert.
+    /// </summary>
     /// <exception cref="ArgumentTransformationMetadataException">New-EtcdSshTarget rejects the hashtable, or the hashtable contains a
     /// secret.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
@@ -18,8 +20,8 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
             return inputData;
         }
 
-        // New-EtcdSshTarget validates the hashtable. That cmdlet requires a host name, which shared SSH settings lack, so pass a
-        // placeholder.
+        // Validate the hashtable by passing it to New-EtcdSshTarget. That cmdlet requires a host name, but these SSH settings apply to
+        // several hosts and have none, so add a placeholder name.
         var parameters = new Hashtable(given) { [nameof(NewEtcdSshTargetCommand.HostName)] = "host" };
         var target = (EtcdSshTarget)MadeByAttribute.Create(typeof(NewEtcdSshTargetCommand), parameters);
         (string Name, object? Value)[] own =

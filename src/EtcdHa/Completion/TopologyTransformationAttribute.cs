@@ -21,8 +21,8 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     public bool SharesPosition { get; set; }
 
     /// <summary>
-    /// Whether the cmdlet's first positional argument can be either a topology file or the path of a YAML output file. If so, the .yaml
-    /// extension cannot distinguish the two, so the file's content decides whether it is a topology.
+    /// Whether the cmdlet's first positional argument can be either a topology file or a YAML output file. Both have the extension .yaml,
+    /// so the file is treated as a topology only if it contains one.
     /// </summary>
     public bool OtherIsYamlFile { get; set; }
 

@@ -56,9 +56,13 @@ internal static class ErrorRecords
             [EtcdError.TopologyFileUnwritable] = ErrorCategory.WriteError,
         };
 
-    /// <summary>Creates the ErrorRecord for an exception. Rethrows a cancellation, which is not an error.</summary>
-    /// <param name="target">The member, host or path that was processed. The exception's Subject takes precedence.</param>
-    /// <param name="place">The host or file that was processed. It is prepended to a message that does not already name it.</param>
+    /// <summary>
+    /// Creates the ErrorRecord for an exception. If the exception signals a cancellation, it is rethrown instead, because a cancellation is
+    /// not an error.
+    /// </summary>
+    /// <param name="target">The member, host or path to use as the record's TargetObject if the exception has no Subject.</param>
+    /// <param name="place">The name of the host or file that was processed. The name is prepended to the error message, unless the message
+    /// already contains it.</param>
     public static ErrorRecord From(Exception exception, object? target, string? place = null)
     {
         if (exception is AggregateException { InnerExceptions: [{ } only] })
@@ -73,8 +77,9 @@ internal static class ErrorRecords
 
         if (exception is ProcedureFailedException failed)
         {
-            // An operation can fail with several errors. Use the exception type and error ID of the first error, so that scripts can catch
-            // that type. Use the operation's combined message, so that the operator sees every error and what was changed.
+            // An operation can fail with several errors, but only one ErrorRecord is created. The record gets the exception type and error
+            // ID of the first error, so that scripts can catch that type. The record's message lists all errors and the changes that were
+            // made.
             (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
             ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";

@@ -8,8 +8,8 @@ internal static class ErrorScopes
     /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
     public static void Terminate(this Cmdlet cmdlet, ErrorRecord error)
     {
-        // With -ErrorAction Stop, write the error as a non-terminating error first, because PowerShell then stops the whole script.
-        // ThrowTerminatingError alone ignores -ErrorAction Stop and ends only the current statement.
+        // With -ErrorAction Stop, report the error with WriteError, which makes PowerShell stop the whole script. ThrowTerminatingError
+        // would ignore -ErrorAction Stop and end only the current statement.
         if (cmdlet is PSCmdlet command && command.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction") is ActionPreference.Stop)
         {
             cmdlet.WriteError(error);
@@ -18,7 +18,9 @@ internal static class ErrorScopes
         cmdlet.ThrowTerminatingError(error);
     }
 
-    /// <summary>Runs required work and reports its failure as a terminating error.</summary>
+    /// <summary>
+    /// Runs an action that the cmdlet cannot continue without. An EtcdHa exception from the action is reported as a terminating error.
+    /// </summary>
     public static void Require(this Cmdlet cmdlet, object? target, Action work, string? place = null)
     {
         try
@@ -31,7 +33,9 @@ internal static class ErrorScopes
         }
     }
 
-    /// <summary>Runs work and reports its failure as a non-terminating error, so that the command continues.</summary>
+    /// <summary>
+    /// Runs an action. An EtcdHa exception from the action is reported as a non-terminating error, so that the cmdlet continues.
+    /// </summary>
     public static void Attempt(this Cmdlet cmdlet, object? target, Action work, string? place = null)
         => Attempt(cmdlet.WriteError, target, work, place);
 

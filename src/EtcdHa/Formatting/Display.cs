@@ -41,7 +41,9 @@ public static class Display
     /// <summary>The location of a journal: a member, a host, or <c>workstation</c>.</summary>
     public static string Where(EtcdRunJournal run) => run.Member?.Name ?? run.HostName ?? "workstation";
 
-    /// <summary>The location of a certificate: a member, a control plane host, or <c>workstation</c>.</summary>
+    /// <summary>
+    /// Returns where a certificate was found: the name of a member, the name of a control plane host, or the word <c>workstation</c>.
+    /// </summary>
     public static string Where(EtcdCertificateStatus certificate) => certificate.Member?.Name ?? certificate.HostName ?? "workstation";
 
     /// <summary>
@@ -157,8 +159,8 @@ public static class Display
     public static string Group(EtcdBackup backup) => backup.Cluster;
 
     /// <summary>
-    /// Returns the heading under which the output groups certificates: their certificates directory. For <c>pki/etcd/ca.crt</c>, named
-    /// <c>etcd/ca</c>, the heading is the path of <c>pki</c>.
+    /// Returns the certificates directory that contains a certificate. The console output groups certificates under this path. For example,
+    /// the certificate <c>etcd/ca</c> in <c>/staging/pki/etcd/ca.crt</c> is grouped under <c>/staging/pki</c>.
     /// </summary>
     public static string Group(EtcdCertificate certificate)
     {
@@ -192,13 +194,15 @@ public static class Display
         => run.Steps.Count == 0 ? "none"
             : Joined(run.Steps.GroupBy(s => s.Outcome).OrderBy(g => g.Key).Select(g => $"{g.Count()} {g.Key}"));
 
-    /// <summary>The number of valid files: <c>36 of 36 valid</c>.</summary>
+    /// <summary>Formats how many of the files that were checked after an installation are valid, such as <c>36 of 36 valid</c>.</summary>
     public static string FileCounts(EtcdRun run) => $"{run.Files.Count(f => f.Passed)} of {run.Files.Count} valid";
 
     /// <summary>The number of healthy endpoints: <c>3 of 3 healthy</c>.</summary>
     public static string HealthCounts(EtcdRun run) => $"{run.Health.Count(h => h.Healthy)} of {run.Health.Count} healthy";
 
-    /// <summary>The finding, followed by the remedy for a warning or an error.</summary>
+    /// <summary>
+    /// Formats what a preflight check found on a host. If the check reports a warning or an error, the remedy is appended.
+    /// </summary>
     public static string FindingAndRemedy(EtcdHostCheck check) => FindingAndRemedy(check.Severity, check.Finding, check.Remedy);
 
     /// <inheritdoc cref="FindingAndRemedy(EtcdHostCheck)"/>
@@ -213,7 +217,10 @@ public static class Display
     /// <summary>The explanation of a decision, followed by the remedy.</summary>
     public static string TextAndRemedy(EtcdQuorumDecision decision) => TwoLines(decision.Text, decision.Remedy);
 
-    /// <summary>The path or unit, followed by the reason for the change.</summary>
+    /// <summary>
+    /// Formats a table cell for an installation step. The first line is the step's file path or systemd unit, and the second line is the
+    /// reason for the change.
+    /// </summary>
     public static string TargetAndReason(EtcdStepResult step) => TwoLines(step.Target, step.Reason);
 
     /// <inheritdoc cref="TargetAndReason"/>
@@ -222,7 +229,10 @@ public static class Display
     /// <summary>The path of a snapshot, followed by its defects.</summary>
     public static string PathAndFindings(EtcdSnapshot snapshot) => TwoLines(snapshot.Path, Joined(snapshot.Findings));
 
-    /// <summary>Formats the command that a journal records, followed by the command's unfinished step, if there is one.</summary>
+    /// <summary>
+    /// Formats a table cell for a journal entry. The first line is the command that was run. If the command has an unfinished plan step,
+    /// the second line shows that step.
+    /// </summary>
     public static string CommandAndStep(EtcdRunJournal run) => TwoLines(run.Command, run.StepInFlight?.ToString() ?? "");
 
     /// <summary>Formats which CAs the members accepted in the test connections of a CA rotation, without duplicates, such as <c>new CA

@@ -2,10 +2,11 @@ using System.Management.Automation.Runspaces;
 
 namespace EtcdHa.Formatting;
 
-/// <summary>Registers the extended type data of the module's types.</summary>
+/// <summary>Registers PowerShell extended type data, such as alias properties, for the module's types.</summary>
 internal static class SessionTypes
 {
-    // Former names of list properties, kept as aliases for existing scripts. Hidden aliases do not appear in tables, CSV or JSON.
+    // The former names of properties that hold lists. Each former name is kept as an alias, so that existing scripts still work. The
+    // aliases are hidden, so they do not appear in tables, CSV or JSON.
     private static readonly (Type Type, string Former, string Name)[] FormerNames =
     [
         (typeof(EtcdTopology), "ExtraArg", nameof(EtcdTopology.ExtraArgs)),
@@ -28,7 +29,7 @@ internal static class SessionTypes
         (typeof(EtcdExternalConfig), "Endpoint", nameof(EtcdExternalConfig.Endpoints)),
     ];
 
-    /// <summary>Adds the type data to the current runspace.</summary>
+    /// <summary>Registers the module's extended type data, such as alias properties, in the current PowerShell runspace.</summary>
     /// <remarks>
     /// The data is added in code, because a .ps1xml types file would fail to load if the module had already been imported from another
     /// folder.
@@ -39,7 +40,7 @@ internal static class SessionTypes
         // EtcdHa.
         if (Type.GetType("Microsoft.PowerShell.Commands.UpdateTypeDataCommand, Microsoft.PowerShell.Commands.Utility") is not { } cmdlet)
         {
-            // Skip the type data if Update-TypeData is unavailable, as it may be in a custom PowerShell host.
+            // A custom PowerShell host may lack the Update-TypeData cmdlet. In that case, do not register the module's extended type data.
             return;
         }
 

@@ -4,13 +4,16 @@ using EtcdHa.Core.Features.Status;
 
 namespace EtcdHa.Formatting;
 
-/// <summary>Writes the lines of the text views in Views.xml. Scripts should use the typed properties instead.</summary>
+/// <summary>
+/// Produces the text that PowerShell displays for EtcdHa's output objects, through the views in Views.xml. Scripts should read the objects'
+/// properties instead of parsing this text.
+/// </summary>
 public static partial class TextViews
 {
     // The maximum line length for a window of 100 columns. PowerShell wraps a line that fills the last column.
     private const int Width = 99;
 
-    /// <summary>The summary of a cluster.</summary>
+    /// <summary>Returns the lines that display a summary of a cluster's status.</summary>
     public static IReadOnlyList<string> Cluster(EtcdClusterStatus cluster) => [.. StatusSummary.Of(cluster).SelectMany(Wrap)];
 
     /// <summary>The lines for one numbered recovery option: what to do, which data is lost, and the command.</summary>
@@ -38,9 +41,13 @@ public static partial class TextViews
         ];
     }
 
-    /// <summary>The outcome of an operation, its details, its errors, and the state of the cluster afterwards.</summary>
+    /// <summary>
+    /// Returns the lines that display the result of an operation: its outcome, its details, its errors, and the state of the cluster
+    /// afterwards.
+    /// </summary>
     /// <param name="operation">The operation.</param>
-    /// <param name="format">Formats details of one type with their default view. A table can show only one type.</param>
+    /// <param name="format">Formats a group of detail objects with PowerShell's default view. It is called once per object type, because a
+    /// table can show only one type.</param>
     public static IReadOnlyList<string> Operation(EtcdOperation operation, Func<object[], string> format) =>
     [
         $"{operation} ({Display.Took(operation.Duration)})",

@@ -37,7 +37,8 @@ internal static class FilePaths
     /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
     public static string New(PSCmdlet cmdlet, string path)
     {
-        // The user may have passed a file's content, such as a private key, instead of its path. Do not show it in the error.
+        // A path with control characters is probably a file's content that the user passed by mistake. Leave the value out of the error
+        // message, because it may be a private key.
         if (path.Any(char.IsControl))
         {
             throw NotFileSystem($"(a text of {path.Split('\n').Length} lines)", null);

@@ -59,7 +59,8 @@ internal static class CertificateFault
         return chain.Build(credentials.Certificate) ? null : InChain(chain, now, "client");
     }
 
-    // .NET ends a chain only at a self-signed certificate. Go, and therefore etcd, ends it at the first trusted certificate.
+    // Returns the first problem in a certificate chain, or null. Like etcd (Go), this method checks the chain only up to the first trusted
+    // certificate. .NET alone would require the chain to end at a self-signed certificate.
     private static string? InChain(X509Chain chain, DateTimeOffset now, string side)
     {
         X509ChainStatusFlags found = Flags(chain.ChainStatus);

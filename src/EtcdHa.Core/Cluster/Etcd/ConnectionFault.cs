@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <c>connect: connection refused</c>.</summary>
 internal static partial class ConnectionFault
 {
-    /// <summary>The message of etcdctl for any timeout.</summary>
+    /// <summary>The error message that etcdctl prints for any timeout.</summary>
     public const string TooLate = "context deadline exceeded";
 
     /// <summary>Describes a failed DNS lookup.</summary>
@@ -38,7 +38,9 @@ internal static partial class ConnectionFault
     public static bool IsTlsError(Exception error) => error is IOException or AuthenticationException or OperationCanceledException
         or Win32Exception or CryptographicException or NotSupportedException;
 
-    /// <summary>Describes a TLS failure during the handshake, or before the server's first answer.</summary>
+    /// <summary>
+    /// Describes a TLS failure that occurred during the handshake, or after the handshake but before the server's first response.
+    /// </summary>
     /// <param name="error">The exception of the TLS library, or null if the server closed the connection normally.</param>
     /// <param name="credentials">The credentials that the client presented, or null if it presented none.</param>
     public static EtcdConnectionException OfTls(
@@ -74,13 +76,14 @@ internal static partial class ConnectionFault
         { Alert: (>= TlsAlert.BadCertificate and <= TlsAlert.CertificateUnknown) or TlsAlert.UnknownCa or TlsAlert.AccessDenied }
             or { Alert: TlsAlert.CertificateRequired } => TlsFailure.CertificateRefused,
 
-        // TLS 1.2 has no dedicated alert for a missing client certificate, so servers send handshake_failure. That alert means a refused
-        // certificate only after the client has answered the server's hello. Earlier, it means "no common cipher suite".
+        // TLS 1.2 has no dedicated alert for a missing client certificate, so servers send handshake_failure. If that alert arrives after
+        // the client has answered the server's hello, the client certificate was refused. If it arrives before that, client and server have
+        // no cipher suite in common.
         { Alert: TlsAlert.HandshakeFailure, HasClientAnswered: true } => TlsFailure.CertificateRefused,
         { Alert: not (null or TlsAlert.CloseNotify) } => TlsFailure.OtherAlert,
 
-        // The server sent an encrypted TLS alert, so the reason cannot be read. At this point in the handshake, the server has only the
-        // client certificate left to check, so the certificate must have been refused.
+        // The server sent an encrypted TLS alert, whose reason cannot be read. The client has already sent its handshake reply, so the only
+        // check left for the server was the client certificate. Conclude that the server refused that certificate.
         { EndsWithEncryptedAlert: true, HasClientAnswered: true } when error is not null => TlsFailure.CertificateRefused,
         _ when error is null || records.IsClosed || records.Alert == TlsAlert.CloseNotify
             => records.HasClientAnswered ? TlsFailure.ClosedAfterCertificate : TlsFailure.Closed,

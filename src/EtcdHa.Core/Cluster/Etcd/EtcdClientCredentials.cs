@@ -60,8 +60,9 @@ internal sealed class EtcdClientCredentials : IDisposable
     internal X509Certificate2 Certificate { get; } = null!;
 
     /// <summary>
-    /// The client certificate, wrapped in a certificate context for the TLS handshake. .NET always sends a certificate that is given as a
-    /// context. A certificate in ClientCertificates would be sent only if the server names that certificate's CA.
+    /// The client certificate, wrapped in an SslStreamCertificateContext. In this form, .NET always sends the certificate in the TLS
+    /// handshake. With the alternative, the ClientCertificates option, .NET sends a certificate only if the server lists its CA as
+    /// acceptable.
     /// </summary>
     internal SslStreamCertificateContext ClientCertificate { get; } = null!;
 
@@ -77,8 +78,11 @@ internal sealed class EtcdClientCredentials : IDisposable
         }
     }
 
-    /// <summary>Imports a key into the user's key store, or else into the machine's. The user's store is unavailable when no profile is
-    /// loaded, as in PowerShell remoting, an SSH login with a key, and some scheduled tasks.</summary>
+    /// <summary>
+    /// Imports a private key into the Windows key store of the current user. If that fails, imports the key into the machine's key store.
+    /// The user's store is unavailable when no user profile is loaded, for example in PowerShell remoting, after an SSH login with a key,
+    /// and in some scheduled tasks.
+    /// </summary>
     internal static X509Certificate2 ImportIntoKeyStore(Func<X509KeyStorageFlags, X509Certificate2> import)
     {
         // The PersistKeySet flag is omitted on purpose, so that Windows deletes the imported private key when the certificate is disposed.
@@ -133,7 +137,10 @@ internal sealed class EtcdClientCredentials : IDisposable
         }
     }
 
-    /// <summary>Schannel cannot use a key that exists only in memory, so the key is copied to a key store through PKCS#12.</summary>
+    /// <summary>
+    /// Returns a copy of the certificate whose private key is in a Windows key store. Schannel, the TLS library of Windows, cannot use a
+    /// private key that exists only in memory. The copy is made by exporting and importing the certificate as PKCS#12.
+    /// </summary>
     private static X509Certificate2 ForSchannel(X509Certificate2 certificate)
     {
         byte[]? pkcs12 = null;

@@ -15,7 +15,8 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// </summary>
 internal sealed partial class EtcdConnection : IDisposable
 {
-    // etcd's responses to these calls are small. The limit keeps a server that is not etcd from exhausting memory.
+    // The maximum size of a response from a member. The responses that EtcdHa requests from etcd are small. The limit protects EtcdHa from
+    // running out of memory if the server is not etcd and sends a huge response.
     private const int MaxAnswerBytes = 1024 * 1024;
 
     private readonly SslStream _stream;
@@ -72,9 +73,9 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Explains why a connection broke after the TLS handshake. In TLS 1.3 the server verifies the client certificate after the client
-    /// considers the handshake complete. The server's alert is often lost in the reset that follows the client's first request, so this
-    /// method opens a second connection that only reads.
+    /// Finds out whether a member closed a connection because it refused the client certificate. In TLS 1.3, the member sends that refusal
+    /// only after the handshake appears complete to the client. If the client has already sent a request, the connection is often reset and
+    /// the refusal is lost. This method therefore opens a second connection, sends no request, and only reads.
     /// </summary>
     /// <returns>The reason for the refusal; null if the server did not refuse the client.</returns>
     public static async Task<string?> FindRefusalAsync(
@@ -157,7 +158,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    // HTTP/1.0 avoids chunked encoding of long responses.
+    // Builds a GET request. The request uses HTTP/1.0, so that the server does not send a long response in chunked encoding.
     private static byte[] Request(string path) => Encoding.ASCII.GetBytes($"GET {path} HTTP/1.0\r\nHost: etcd\r\n\r\n");
 
     [GeneratedRegex("\"etcdcluster\":\"([0-9.]+)\"", RegexOptions.CultureInvariant)]
@@ -166,7 +167,8 @@ internal sealed partial class EtcdConnection : IDisposable
     [GeneratedRegex("\"cmdline\": *\\[\"(.*)\"\\]", RegexOptions.CultureInvariant)]
     private static partial Regex CommandLine();
 
-    // Connects, sends the request if there is one, and waits for the server's first byte.
+    // Connects to a member and waits until the member sends its first byte. If the request argument is not empty, those bytes are sent
+    // before the wait.
     private static async Task RequireAnswerAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, byte[] request,
         CancellationToken cancellation)
@@ -266,7 +268,8 @@ internal sealed partial class EtcdConnection : IDisposable
 
         try
         {
-            // On Linux, .NET's asynchronous DNS lookup blocks a thread pool thread. An unresponsive resolver would starve the pool.
+            // Run the DNS lookup on a dedicated thread. On Linux, .NET's asynchronous lookup blocks a thread pool thread, so a DNS server
+            // that does not respond could use up the thread pool.
             return await Task.Factory.StartNew(
                 () => Dns.GetHostAddresses(host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
                 .WaitAsync(cancellation);
@@ -277,7 +280,10 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
-    /// <summary>Hands the open TLS stream to the HTTP handler. This works only once, so a lost connection is not reopened.</summary>
+    /// <summary>
+    /// Gives the already open TLS stream to .NET's HTTP handler when the handler asks for a connection. Every later call fails, so the
+    /// handler cannot reconnect after the connection is lost.
+    /// </summary>
     private ValueTask<Stream> TakeStream() => Interlocked.Exchange(ref _handedOut, 1) == 0
         ? ValueTask.FromResult<Stream>(_stream)
         : ValueTask.FromException<Stream>(new IOException("connection lost"));

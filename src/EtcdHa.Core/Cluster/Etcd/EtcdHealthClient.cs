@@ -204,7 +204,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
                 }
                 catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
                 {
-                    // "Permission denied" counts as healthy: the member needed a quorum to check the permission.
+                    // A member that answers the health check's read with "permission denied" counts as healthy, because etcd needs a quorum
+                    // to check the permission.
                     return new ReadOutcome(Stopwatch.GetElapsedTime(start), null, IsLearners: request.Serializable);
                 }
                 catch (RpcException error) when (!request.Serializable && error.Status.Detail == NotForLearners)
@@ -228,9 +229,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Requests the member's status during a health check. If the health check is slow, the status is requested a second time shortly
-    /// before the timeout, because the first status may be outdated by then. For example, a leader that has lost its followers still
-    /// reports itself as leader until an election timeout has passed.
+    /// Requests a member's status while the member's health check runs. If the health check is still running shortly before its timeout,
+    /// this method requests the status again, because the first answer may be outdated. For example, a leader that has lost its followers
+    /// still reports itself as leader until an election timeout has passed.
     /// </summary>
     private static async Task<StatusResponse?> LatestStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)

@@ -38,7 +38,8 @@ internal static class EtcdMaintenance
     });
 
     /// <summary>
-    /// Verifies that etcd accepts writes, without leaving a key. It grants a lease, which etcd refuses whenever it refuses writes.
+    /// A request that verifies that etcd accepts writes, without storing a key. The request creates a lease and revokes it again. This is a
+    /// valid test, because etcd refuses new leases whenever it refuses writes.
     /// </summary>
     public static EtcdCall<bool> Write { get; } = new(
         EtcdError.ClusterNotWritable, "write", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
@@ -52,8 +53,8 @@ internal static class EtcdMaintenance
     public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
         EtcdError.DatabaseSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
-            // The maximum number of etcd key prefixes to count. Kubernetes uses about 100 prefixes. A database that exceeds this limit does
-            // not organize its keys by prefix, so counting more would not be useful.
+            // The maximum number of distinct etcd key prefixes to count. Kubernetes uses only about 100. If a database has more than this
+            // maximum, its keys are not organized by prefix, and a count per prefix would not help.
             const int Most = 1000;
             List<(string Prefix, long Keys)> found = [];
             ByteString all = ByteString.CopyFrom(0);

@@ -6,8 +6,8 @@ using Google.Protobuf;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// Adds a member's status to its health result. A field that the server does not report is null, never zero: etcd 3.3 reports no applied
-/// index, and only 3.6 reports the quota.
+/// Copies the fields of etcd's Status response into a member's health check result. A field that the member's etcd version does not report
+/// is set to null, never to zero. For example, etcd 3.3 reports no applied Raft index, and only etcd 3.6 reports the database quota.
 /// </summary>
 internal static class EtcdStatus
 {

@@ -13,7 +13,8 @@ internal static class EtcdctlReport
     private const int UnhealthyV3 = 1;
 
     /// <summary>
-    /// Returns the output of <c>etcdctl cluster-health</c>: the members in ID order, as the server lists them, then the cluster.
+    /// Formats health results like the output of <c>etcdctl cluster-health</c>. As in etcdctl, the members are listed in order of member
+    /// ID, followed by the health of the whole cluster.
     /// </summary>
     /// <param name="rows">One result per member. An empty list is reported as an unavailable cluster.</param>
     public static EtcdHealthReport V2(IReadOnlyList<EtcdEndpointHealth> rows)
@@ -35,7 +36,8 @@ internal static class EtcdctlReport
     }
 
     /// <summary>
-    /// Returns the output of <c>etcdctl endpoint health</c>. Endpoints keep the given order; etcdctl prints them as they respond.
+    /// Formats health results like the output of <c>etcdctl endpoint health</c>. The endpoints are listed in the order of
+    /// <paramref name="rows"/>, whereas etcdctl lists them in the order in which they respond.
     /// </summary>
     /// <param name="rows">One result per endpoint. An empty list is reported as an unhealthy cluster.</param>
     public static EtcdHealthReport V3(IReadOnlyList<EtcdEndpointHealth> rows, EtcdHealthOutput output)
@@ -63,7 +65,8 @@ internal static class EtcdctlReport
         };
     }
 
-    // etcdctl v2 requests /health on the client port and reports one of three results: healthy, unhealthy or unreachable.
+    // Returns the lines that etcdctl v2 prints for one member. etcdctl v2 requests /health on the member's client port, and reports the
+    // member as healthy, unhealthy or unreachable.
     private static IEnumerable<string> MemberLines(EtcdEndpointHealth row, string id)
     {
         if (row.Healthy)
@@ -82,8 +85,9 @@ internal static class EtcdctlReport
         }
     }
 
-    // Returns the member ID to print. An unreachable member reports no ID, so its bootstrap ID is computed from the topology (etcdctl asks
-    // the other members instead). If that is impossible, returns the member name or "unknown".
+    // Returns the member ID to print in the health output. An unreachable member does not report its ID, so the ID that it got when the
+    // cluster was created is computed from the topology. (etcdctl asks the other members instead.) If the ID cannot be computed, returns
+    // the member name or "unknown".
     private static string MemberId(EtcdEndpointHealth row) => row.MemberId
         ?? (row is { Topology: { } topology, Member: { } member } && EtcdIds.AreKnown(topology)
             ? EtcdIds.Hex(EtcdIds.MemberId(topology, member))

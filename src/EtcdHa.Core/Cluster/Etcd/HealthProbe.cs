@@ -12,10 +12,9 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <param name="Timeout">The timeout for a response, including the SSH login.</param>
 internal sealed record EtcdAccess(EtcdClientCredentials Credentials, TimeSpan Timeout);
 
-/// <summary>Queries members directly from the workstation, through each member's SSH connection, or through one other host.</summary>
-/// <param name="through">The SSH connection pool, with one login per host, that tunnels to the client port; null to connect
-/// directly.</param>
-/// <param name="from">The host from which all members are contacted; null for each member's own host.</param>
+/// <summary>Sends requests to etcd members, either directly from the workstation or through SSH tunnels.</summary>
+/// <param name="through">The pool of SSH connections to use for the tunnels; null to connect directly.</param>
+/// <param name="from">The SSH host through which all members are contacted; null to contact each member through its own host.</param>
 /// <param name="directFirst">Whether SSH is used only for members that do not respond to a direct connection.</param>
 internal sealed class HealthProbe(
     IEtcdHealthClient client, ISshConnector? through, SshTargetResolver targets, EtcdSshTarget? from = null, bool directFirst = false)
@@ -103,7 +102,9 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
-    /// <summary>Asks a member to add, promote, move or remove a member in etcd's member list.</summary>
+    /// <summary>
+    /// Asks the given member to change etcd's member list: to add, promote or remove a member, or to update a member's peer URL.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task ChangeMembersAsync(
@@ -118,6 +119,7 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
+    /// <summary>Returns the hash of a member's data at the given revision.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdHashFailed</c>.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<EtcdDataHash> HashAsync(
@@ -207,7 +209,8 @@ internal sealed class HealthProbe(
             },
             cancellationToken);
 
-    /// <exception cref="EtcdClusterException">The request failed. The error ID comes from <paramref name="call"/>.</exception>
+    /// <summary>Sends an etcd API request to one member.</summary>
+    /// <exception cref="EtcdClusterException">The request failed. <paramref name="call"/> specifies which error ID is reported.</exception>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<T> CallAsync<T>(
         EtcdTopology topology, EtcdMember member, EtcdCall<T> call, EtcdAccess access, CancellationToken cancellationToken)

@@ -17,9 +17,9 @@ internal interface IEtcdHealthClient
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Returns one member's local member list, like etcdctl's <c>--cluster</c>. The call works without quorum, so a partitioned member may
-    /// return a stale list. Directly after a successful health check the list is current, because the linearizable read brought the member
-    /// up to date. This also holds for etcd 3.4 and older, which have no linearizable member list.
+    /// Returns the cluster's member list as one member knows it, like etcdctl's <c>--cluster</c> option. The call works without quorum, so
+    /// a partitioned member may return a stale list. To get a current list on any etcd version, call this method directly after a
+    /// successful health check. The health check's linearizable read brings the member up to date.
     /// </summary>
     /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>: the member did not respond, or returned an error.</exception>

@@ -5,8 +5,8 @@ using ClusterClient = Etcdserverpb.Cluster.ClusterClient;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// A membership change. The response may be lost although the change was applied, so each change can check the member list to see whether
-/// it is done.
+/// A request that changes etcd's member list. etcd may apply the request even though its response is lost. Each request type can therefore
+/// check the member list to see whether the change has already been applied.
 /// </summary>
 internal abstract record MemberChange
 {
@@ -17,7 +17,10 @@ internal abstract record MemberChange
     private protected static ulong Number(string id) => ulong.Parse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
 }
 
-/// <summary>Adds a learner. etcd 3.3 and older do not support learners, and would add the member as a voter.</summary>
+/// <summary>
+/// A request that adds a member as a learner. Do not send it to etcd 3.3 or older: those versions do not support learners, and would add
+/// the member as a voter.
+/// </summary>
 internal sealed record LearnerAdded(string PeerUrl) : MemberChange
 {
     public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.Any(m => m.PeerUrls.Contains(PeerUrl));
@@ -39,7 +42,10 @@ internal sealed record LearnerPromoted(string Id) : MemberChange
     public override string ToString() => $"promote learner {Id}";
 }
 
-/// <summary>Changes a member's peer URL. The member must be a voter: in some 3.5 and 3.6 releases this call promotes a learner.</summary>
+/// <summary>
+/// A request that changes a member's peer URL. Send it only for a voting member, because some etcd 3.5 and 3.6 releases promote a learner
+/// to a voter when its peer URL is changed.
+/// </summary>
 internal sealed record MemberMoved(string Id, string PeerUrl) : MemberChange
 {
     public override bool IsDone(IReadOnlyList<EtcdQuorumMember> members) => members.Any(m => m.Id == Id && m.PeerUrls.Contains(PeerUrl));

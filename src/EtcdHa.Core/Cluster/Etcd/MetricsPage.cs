@@ -30,7 +30,10 @@ internal sealed class MetricsPage
 
     private DateTimeOffset At { get; }
 
-    /// <summary>The period that the counters cover; null if etcd does not report its start time.</summary>
+    /// <summary>
+    /// The length of time over which etcd's counter metrics were accumulated: since the earlier scrape, or since etcd started if there is
+    /// no earlier scrape. Null if etcd's start time is needed but etcd does not report it.
+    /// </summary>
     public TimeSpan? CountedPeriod => _earlier is not null ? At - _earlier.At
         : Gauge(StartTime) is { } start ? At - DateTimeOffset.UnixEpoch.AddSeconds(start)
         : null;
@@ -52,9 +55,10 @@ internal sealed class MetricsPage
     }
 
     /// <summary>
-    /// Returns the 99th percentile of a histogram in seconds, like Prometheus' histogram_quantile; null if there are no samples.
+    ///  Returns the 99th percentile of a histogram in seconds, like Prometheus' histogram_quantile; null if there are no samples.
     /// </summary>
-    /// <param name="label">A label that precedes <c>le</c>, such as <c>To="1234",</c>; empty for none.</param>
+    /// <param name="label">The label that selects one series of the histogram, written as it appears before the <c>le</c> label, including
+    /// the comma: <c>To="1234",</c>. Empty if the histogram has no such label.</param>
     public double? Percentile99(string histogram, string label = "")
     {
         string start = $"{histogram}_bucket{{{label}le=\"";

@@ -29,8 +29,8 @@ internal static class ServedCertificate
                 shown = string.Concat(all.DistinctBy(c => c.Thumbprint).Select(c => c.ExportCertificatePem() + "\n"));
                 return true;
             },
-            // Capture the server's certificate in this callback too. In TLS 1.2, the server refuses a client without a certificate before
-            // the validation callback runs, so that callback may never see the server's certificate.
+            // Capture the server's certificate here as well as in the certificate validation callback. With TLS 1.2, the validation
+            // callback may never run, because the server first rejects a client that has no certificate.
             LocalCertificateSelectionCallback = (_, _, _, certificate, _) =>
             {
                 shown ??= (certificate as X509Certificate2)?.ExportCertificatePem();

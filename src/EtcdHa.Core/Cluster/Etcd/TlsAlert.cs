@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>The alert descriptions of RFC 8446, section 6.</summary>
+/// <summary>The TLS alert codes, as defined in RFC 8446, section 6.</summary>
 internal enum TlsAlert
 {
     CloseNotify = 0,

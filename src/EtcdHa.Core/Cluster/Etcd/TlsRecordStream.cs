@@ -6,7 +6,8 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// </summary>
 internal sealed class TlsRecordStream(Stream inner) : Stream
 {
-    // RFC 8446, section 5.1: a header has a content type, a two-byte version and a two-byte length.
+    // The length of a TLS record header in bytes: one for the content type, two for the version and two for the record length (RFC 8446,
+    // section 5.1).
     private const int HeaderLength = 5;
     private const byte ChangeCipherSpec = 20;
     private const byte AlertRecord = 21;
@@ -35,11 +36,11 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
     /// </summary>
     public bool EndsWithEncryptedAlert { get; private set; }
 
-    /// <summary>True if the server has sent a handshake record.</summary>
+    /// <summary>Whether the server has sent a TLS handshake record.</summary>
     public bool HasServerHello { get; private set; }
 
     /// <summary>
-    /// True if the client has replied to the server's TLS handshake records, and has therefore sent its client certificate.
+    /// Whether the client has replied to the server's first TLS handshake messages. The client's reply includes its client certificate.
     /// </summary>
     public bool HasClientAnswered { get; private set; }
 
@@ -60,8 +61,8 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
         {
             int count = await inner.ReadAsync(buffer, cancellationToken);
 
-            // An empty read means that the connection was closed, unless the buffer is empty: SslStream waits for data by reading into an
-            // empty buffer.
+            // A read that returns zero bytes means that the connection was closed. The exception is a read into a zero-length buffer, which
+            // SslStream uses to wait for data.
             IsClosed |= count == 0 && !buffer.IsEmpty;
             Inspect(buffer.Span[..count]);
             return count;

@@ -3,12 +3,12 @@ using Grpc.Core;
 
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>The requests that are sent to etcd before an upgrade or a downgrade.</summary>
+/// <summary>The etcd API calls that EtcdHa uses to prepare an upgrade or a downgrade of etcd.</summary>
 internal static class VersionChange
 {
     /// <summary>
-    /// Checks whether authentication is enabled, by logging in with an empty user name. etcd 3.4 has no AuthStatus call, and later versions
-    /// allow it only for root.
+    /// Checks whether etcd authentication is enabled, by trying to log in with an empty user name. etcd's AuthStatus call is not used,
+    /// because etcd 3.4 lacks that call and later versions allow it only for the root user.
     /// </summary>
     public static EtcdCall<bool> IsAuthenticationOn { get; } = new(
         EtcdError.AuthenticationStatusUnknown, "authenticate", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>

@@ -52,7 +52,7 @@ internal sealed class ClusterObserver(
         await Task.WhenAll(early, ObserveHostAsync(others, seen, cancellationToken));
         IReadOnlyList<EtcdEndpointHealth> rows = await healthCheck;
 
-        // If the members belong to several clusters, use the cluster with the most members.
+        // The members may report different cluster IDs. Among the members that have a quorum, choose the most common cluster ID.
         string? clusterId = rows.Where(r => r.HasQuorum == true).GroupBy(r => r.ClusterId).MaxBy(g => g.Count())?.Key;
         EtcdEndpointHealth? endpoint = rows.Where(r => r.HasQuorum == true && r.ClusterId == clusterId).MaxBy(r => r.IsLeader == true);
         IReadOnlyList<EtcdClusterMember>? list =
@@ -62,8 +62,8 @@ internal sealed class ClusterObserver(
             ? [.. topology.Members.Select(m => Of(m, null, rows.First(r => r.Member == m), seen.GetValueOrDefault(m.Name), clusterId))]
             : await Task.WhenAll(list.Select(entry => OfListAsync(entry, rows, seen, clusterId, cancellationToken)));
         EtcdMember[] order = [.. topology.Members];
-        // If two entries of etcd's member list match the same topology member, sort the healthy entry first. The first entry represents
-        // that member.
+        // Sort the entries of etcd's member list in the order of the topology. If two entries match the same topology member, put the
+        // healthy entry first, because later code uses the first matching entry.
         members =
         [
             .. members.OrderBy(m => m.Member is null ? order.Length : Array.IndexOf(order, m.Member))
@@ -101,9 +101,9 @@ internal sealed class ClusterObserver(
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
     ];
 
-    // Finds the topology member that corresponds to an entry of etcd's member list. The method compares peer URLs first, then names. If
-    // neither matches, it looks for the member whose endpoint reports the entry's member ID, and finally for a host whose etcd has the
-    // entry's name in its --name flag. Two endpoints that report the same member ID count as one member.
+    // Matches an entry of etcd's member list to a member of the topology. Four criteria are tried in order: the peer URL, the member name,
+    // the member ID that the member's endpoint reports, and the --name flag of etcd on the member's host. If two endpoints report the same
+    // member ID, they are treated as one member.
     private async Task<EtcdQuorumMember> OfListAsync(
         EtcdClusterMember entry, IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId,
         CancellationToken cancellationToken)
@@ -115,8 +115,8 @@ internal sealed class ClusterObserver(
             ?? topology.Members.FirstOrDefault(m => seen.GetValueOrDefault(m.Name)?.Settings?["name"] == entry.Name);
         EtcdEndpointHealth? row = own ?? rows.FirstOrDefault(r => r.Member == member && r.MemberId is null);
 
-        // Also try the client URL from etcd's member list. While a member's address is being changed, the member still responds at that old
-        // URL until it restarts.
+        // If the member did not respond at the client URL from the topology, try the client URL from etcd's member list. The two URLs
+        // differ while a member's address is being changed: the member keeps its old URL until it restarts.
         if (row?.MemberId is null && entry.ClientUrls.Count > 0
             && (row is null || !entry.ClientUrls.Contains(row.Member!.ClientUrl(topology))))
         {
@@ -128,8 +128,8 @@ internal sealed class ClusterObserver(
         return Of(member, entry, row ?? NeverStartedResult(entry), member is null ? null : seen.GetValueOrDefault(member.Name), clusterId);
     }
 
-    // Returns an unhealthy result for a member at whose URL a different member responded. This can happen if members advertise the same
-    // URL, such as that of a load balancer.
+    // Returns an unhealthy result for a member whose health check was answered by a different member. This can happen if several members
+    // advertise the same URL, such as the URL of a load balancer.
     private static EtcdEndpointHealth WrongMemberResult(EtcdEndpointHealth row) => new()
     {
         Endpoint = row.Endpoint,

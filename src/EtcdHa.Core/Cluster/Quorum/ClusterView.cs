@@ -12,7 +12,9 @@ internal sealed record ClusterView
 {
     public required EtcdQuorum Quorum { get; init; }
 
-    /// <summary>The host facts by topology member name. Hosts that were not queried or did not respond are missing.</summary>
+    /// <summary>
+    /// The observed state of each member's host, keyed by member name. A host that was not queried or did not respond has no entry.
+    /// </summary>
     public required IReadOnlyDictionary<string, HostEtcd> Hosts { get; init; }
 
     /// <summary>The leader and its term if all healthy members agree on them; otherwise null.</summary>
@@ -33,7 +35,7 @@ internal sealed record ClusterView
     /// </summary>
     public TimeSpan StableFor { get; init; }
 
-    /// <summary>How long the quorum is known to have been lost.</summary>
+    /// <summary>How long the cluster has been continuously observed without a quorum.</summary>
     public TimeSpan LostFor { get; init; }
 
     /// <summary>
@@ -46,8 +48,8 @@ internal sealed record ClusterView
     /// <summary>
     /// Checks whether the cluster has been without a quorum for longer than an election or a brief overload would explain.
     /// </summary>
-    /// <param name="stabilityPeriod">The minimum time without a quorum. This time is multiplied by six if enough voters for a quorum may
-    /// still be running.</param>
+    /// <param name="stabilityPeriod">How long the quorum must have been missing if a majority of the voters is known to be down. If a
+    /// majority may still be running, the quorum must have been missing six times as long.</param>
     public bool IsQuorumLost(TimeSpan stabilityPeriod)
         => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
 
@@ -91,8 +93,9 @@ internal sealed record ClusterView
     };
 
     /// <summary>
-    /// Returns a copy of this cluster observation with <see cref="StableFor"/> and <see cref="LostFor"/> set. Each duration grows from its
-    /// previous value, or resets to zero if the cluster's state has changed.
+    /// Returns a copy of this cluster observation with two durations filled in: how long the cluster has been stable
+    /// (<see cref="StableFor"/>), and how long it has had no quorum (<see cref="LostFor"/>). Each duration continues from the previous
+    /// observation, or resets to zero if its condition no longer holds.
     /// </summary>
     /// <param name="earlier">The previous observation; null if there is none.</param>
     /// <param name="passed">The time between the two observations.</param>

@@ -6,14 +6,15 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Starts members that wait in the kubelet's crash back-off, which lasts up to five minutes. The kubelet tracks the back-off per pod UID,
-/// and an unchanged manifest keeps its UID. A member therefore stays in the back-off after the cause is fixed, and even a deliberate
-/// restart counts as a crash. This class clears the back-off by restarting the kubelet, which stops no container.
+/// Starts members whose etcd is waiting in the kubelet's CrashLoopBackOff, which lasts up to five minutes. The kubelet tracks this back-off
+/// per pod UID, and the UID stays the same while the manifest is unchanged. The back-off therefore continues after the cause of the crash
+/// is fixed, and even a deliberate restart counts as a crash. This class clears the back-off by restarting the kubelet. Restarting the
+/// kubelet does not stop any container.
 /// </summary>
 internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
 {
-    // Finds etcd's latest crash back-off in the systemd journal of the running kubelet. The script reads the last 330 seconds, because a
-    // back-off lasts at most 300. Old kubelets capitalize "Back-off".
+    // A script that finds the latest CrashLoopBackOff message for etcd in the kubelet's systemd log. It searches the last 330 seconds,
+    // because a back-off lasts at most 300 seconds. It matches both "back-off" and "Back-off", which old kubelets write.
     private const string Script = $$"""
         kubelet=$(systemctl show -p MainPID -- {{MemberSteps.KubeletUnit}})
         journalctl "_PID=${kubelet#*MainPID=}" --since "@$(($(date +%s) - 330))" --no-pager -q -o cat 2>/dev/null |
@@ -24,22 +25,26 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     private static readonly TimeSpan QueryTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(60);
 
-    // The time at which each member's host was last checked for a kubelet crash back-off of etcd, by member name; null once the back-off
+    // For each member name, the time of the last check for a CrashLoopBackOff of that member's etcd. The value is null once the back-off
     // has been cleared.
     private readonly ConcurrentDictionary<string, long?> _checkedAt = new(StringComparer.Ordinal);
 
-    /// <summary>The length of the last back-off that the kubelet reported for etcd, such as <c>5m0s</c>; empty if there is none.</summary>
+    /// <summary>
+    /// A host query for the latest CrashLoopBackOff delay that the kubelet logged for etcd, such as <c>5m0s</c>. The result is empty if no
+    /// delay was logged.
+    /// </summary>
     public static HostQuery<string> Query { get; } = new(Script, answer => answer.Value("back-off") ?? "");
 
     /// <summary>
-    /// Records that a member is being started again. The kubelet's crash back-off is cleared at most once per start, so this call allows it
-    /// to be cleared once more.
+    /// Records that a member is being started again, so that its next CrashLoopBackOff may be cleared. This class clears the back-off at
+    /// most once for each start of a member.
     /// </summary>
     public void Reset(EtcdMember member) => _checkedAt.TryRemove(member.Name, out _);
 
     /// <summary>
-    /// Checks the member's host for a crash back-off every few seconds, and clears the back-off. Call this method repeatedly while waiting
-    /// for the member. The back-off is cleared only once per start, because an etcd that crashes again has a real problem.
+    /// Checks whether the member's etcd is in CrashLoopBackOff, and clears the back-off if so. Call this method repeatedly while waiting
+    /// for the member; it queries the host only every few seconds. The back-off is cleared only once for each start of the member, because
+    /// an etcd that crashes again has a real problem.
     /// </summary>
     public Task PollAsync(EtcdMember member, CancellationToken cancellationToken)
         => _checkedAt.GetOrAdd(member.Name, clock.GetTimestamp()) is { } last && clock.GetElapsedTime(last) >= Interval

@@ -3,13 +3,14 @@ using EtcdHa.Core.Cluster.Etcd;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Checks whether members hold the same data, by comparing their hashes at one revision. The hashes are comparable only if all members have
-/// the same compact revision.
+/// Checks whether the members hold the same data, by comparing each member's hash of its data at the same etcd revision. The hashes are
+/// comparable only if all members were last compacted at the same revision.
 /// </summary>
 internal static class DataComparison
 {
     private const int Tries = 5;
 
+    /// <summary>Compares the hashes of the members' data.</summary>
     /// <returns>One result per member of the running cluster.</returns>
     public static async Task<IReadOnlyList<EtcdDataComparison>> CompareAsync(
         IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
@@ -28,8 +29,9 @@ internal static class DataComparison
         return [.. rows.Select(r => r.Hash is null ? r : r with { Reason = "the members' compact revisions differed in every attempt" })];
     }
 
-    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>; <c>DataComparisonFailed</c>: the data could not be
-    /// compared.</exception>
+    /// <summary>Throws unless all members hold the same data.</summary>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>: the members' data differs. <c>DataComparisonFailed</c>: the data
+    /// could not be compared.</exception>
     public static async Task RequireSameAsync(IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
     {
         EtcdDataComparison[] others =
@@ -44,8 +46,11 @@ internal static class DataComparison
         }
     }
 
-    /// <summary>Works like <see cref="RequireSameAsync"/>, but only warns if the data could not be compared.</summary>
-    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
+    /// <summary>
+    /// Checks that all members hold the same data, and throws if they do not. If the data cannot be compared, this method only writes a
+    /// warning, whereas <see cref="RequireSameAsync"/> throws.
+    /// </summary>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>: the members' data differs.</exception>
     public static async Task CheckAsync(
         IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
     {
@@ -60,8 +65,8 @@ internal static class DataComparison
     }
 
     /// <summary>
-    /// Compares the members' data with <see cref="CheckAsync"/>. Does nothing if the members run different etcd versions, because different
-    /// versions compute different hashes for the same data.
+    /// Checks that all members hold the same data (see <see cref="CheckAsync"/>). The check is skipped if the members run different etcd
+    /// versions, because different versions compute different hashes for the same data.
     /// </summary>
     public static Task CheckOfOneVersionAsync(
         IEtcdClusterClient health, ClusterView view, Action<string> warn, CancellationToken cancellationToken)
@@ -70,11 +75,11 @@ internal static class DataComparison
             : Task.CompletedTask;
 
     /// <summary>
-    /// Compares the data of members that were just started on an existing data directory with the data of the other members. Unhealthy
-    /// members are skipped. Nothing is compared if the members run different etcd versions, because different versions compute different
-    /// hashes.
+    /// Checks that members that were just started on an existing data directory hold the same data as the other members. Unhealthy members
+    /// are skipped. The check is skipped if the members run different etcd versions, because different versions compute different hashes
+    /// for the same data.
     /// </summary>
-    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>: the members' data differs.</exception>
     public static async Task CheckStartedAsync(
         IEtcdClusterClient health, ClusterView view, IReadOnlyList<EtcdMember> started, Action<string> warn,
         CancellationToken cancellationToken)
@@ -99,8 +104,9 @@ internal static class DataComparison
     }
 
     /// <summary>
-    /// Finds the members whose data differs from the rest of the cluster, and records them in <paramref name="disruption"/>.
-    /// <see cref="QuorumRule"/> needs this list to decide whether a member may be removed while the CORRUPT alarm is active.
+    /// Finds the members whose data differs from the rest of the cluster, and adds their names to the description of the planned change
+    /// (<paramref name="disruption"/>). <see cref="QuorumRule"/> needs these names to decide whether a member may be removed while etcd's
+    /// CORRUPT alarm is active.
     /// </summary>
     public static async Task<Disruption> WithDivergentMembersAsync(
         Disruption disruption, IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
@@ -110,8 +116,8 @@ internal static class DataComparison
             return disruption;
         }
 
-        // If all members responded but no data hash has a majority, the correct data is unknown. Mark every member as divergent, so that
-        // the operator can choose which member to remove.
+        // If all members responded but no data hash is shared by a majority of them, it is unknown which members have the correct data. In
+        // that case, list every member as having divergent data, so that the operator is allowed to remove any of them.
         IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
         bool isTie = rows.All(r => r.State == EtcdDataState.NoMajority);
         return disruption with
@@ -121,8 +127,8 @@ internal static class DataComparison
     }
 
     // Finds members that do not receive new etcd revisions, for example because they form a separate, empty cluster with the same cluster
-    // ID. The hash comparison can miss such members, because it compares only the data up to a revision that all members have. To rule out
-    // normal lag, a member is reported only if it is still behind after a linearizable read.
+    // ID. Comparing data hashes can miss such members, because the hashes cover only revisions that all members have. To rule out normal
+    // replication lag, a member is reported only if its revision is still too low after a linearizable read.
     private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
         IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
         CancellationToken cancellationToken)
@@ -141,8 +147,8 @@ internal static class DataComparison
                 .Select(r => r.Name),
         ];
 
-        // If at least half of the members lack the latest revisions, report the state NoMajority for every member. The up-to-date members
-        // must not be reported as Inconsistent, because they may hold the only good copy of the data.
+        // If at least half of the members lack the latest revisions, give every member the state NoMajority. A plain majority vote could
+        // mark the up-to-date members as Inconsistent, although they may hold the only good copy of the data.
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
         return behind.Length == 0 ? rows
             : [.. rows.Select(r => r.Hash is null ? r
@@ -151,8 +157,8 @@ internal static class DataComparison
                 : r)];
     }
 
-    // Compares the members' data hashes. If the hashes differ, a hash counts as correct only if more than half of all members report it.
-    // Members that did not respond count toward the total.
+    // Compares the members' data hashes. If the hashes differ, the correct hash is the one that more than half of all members report. "All
+    // members" includes those that did not respond.
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];

@@ -9,21 +9,26 @@ internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember>
     {
     }
 
-    /// <summary>The member ID, if the action affects a member that is not in the topology; otherwise null.</summary>
+    /// <summary>The ID of the member that this disruption affects, if that member is not in the topology; otherwise null.</summary>
     public string? OtherId { get; init; }
 
     /// <summary>The names of the members whose data differs from the majority's; null if the data was not compared.</summary>
     public IReadOnlyList<string>? DivergentMembers { get; init; }
 
-    /// <summary>Whether the action needs a running kubelet. False when the action starts or restarts the kubelet itself.</summary>
+    /// <summary>
+    /// Whether the kubelet must be running before this disruption begins. False if the disruption includes starting or restarting the
+    /// kubelet.
+    /// </summary>
     public bool NeedsKubelet { get; init; } = true;
 
-    /// <summary>Whether the action makes the members unavailable, temporarily or indefinitely.</summary>
+    /// <summary>
+    /// Whether this disruption keeps the affected members from serving requests, as a restart, stop or defragmentation does.
+    /// </summary>
     public bool MakesUnavailable => Step is EtcdQuorumStep.Restart or EtcdQuorumStep.Stop or EtcdQuorumStep.Defragment;
 
     public string Names => string.Join(", ", Members.Select(m => m.Name).Append(OtherId).OfType<string>());
 
-    /// <summary>Returns the affected members that are in the running cluster.</summary>
+    /// <summary>Returns the members of the running cluster that this disruption affects.</summary>
     public IEnumerable<EtcdQuorumMember> In(ClusterView view) => Members.Select(view.Find)
         .Append(OtherId is null ? null : view.Quorum.Members.FirstOrDefault(m => m.Id == OtherId)).OfType<EtcdQuorumMember>();
 }

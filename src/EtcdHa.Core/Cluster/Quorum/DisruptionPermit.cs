@@ -6,13 +6,13 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// A request to restart or otherwise interrupt one member, and the quorum guard's permission for it. The caller creates the record, and the
-/// guard returns a copy that says when and why it allowed the change.
+/// A request to the quorum guard for permission to restart or otherwise interrupt one member. If the guard gives permission, it returns a
+/// copy of this record that also says when and why the interruption was allowed.
 /// </summary>
-/// <param name="Before">The state of the member's host before the disruption.</param>
+/// <param name="Before">The state of the member's host before the member is interrupted.</param>
 internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, StepChange Change)
 {
-    /// <summary>The state of the cluster when the disruption was allowed.</summary>
+    /// <summary>The state of the cluster at the time when the quorum guard allowed the member to be interrupted.</summary>
     public ClusterView? View { get; init; }
 
     /// <summary>
@@ -21,16 +21,18 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     /// </summary>
     public long AllowedAt { get; init; }
 
-    /// <summary>The reason why the disruption was allowed.</summary>
+    /// <summary>The reason why the quorum guard allowed the member to be interrupted.</summary>
     public EtcdQuorumReason Reason { get; init; }
 
     /// <summary>
-    /// Whether the member can become healthy. False if the cluster had no quorum: the member can then start, but it is healthy only when
-    /// enough other members run.
+    /// Whether the member can be expected to become healthy after it is started. False if the cluster had no quorum beforehand, because the
+    /// member then stays unhealthy until enough other members are running.
     /// </summary>
     public bool CanBecomeHealthy => Reason is not (EtcdQuorumReason.QuorumAlreadyLost or EtcdQuorumReason.ClusterNotRunning);
 
-    /// <summary>Whether etcd starts with the manifest that its host already has.</summary>
+    /// <summary>
+    /// Whether the member will be started with the same manifest that its host already has, rather than with a changed manifest.
+    /// </summary>
     public bool KeepsManifest => Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
         && Encoding.UTF8.GetString(file.Content.Span) == (Before.Manifest ?? Before.Stopped);
 

@@ -22,8 +22,8 @@ internal static class HostCredentials
     public static async Task<EtcdClientCredentials?> FindAsync(
         ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken)
     {
-        // Query hosts that already have an SSH connection one at a time. In parallel, the slower queries would be canceled when the first
-        // one succeeds, and canceling a query closes its SSH connection.
+        // Look for client credentials on the already connected hosts one at a time. A parallel search would cancel the remaining queries
+        // after the first success, and canceling a query closes that host's SSH connection.
         foreach (EtcdMember member in topology.Members.Where(hosts.IsConnected))
         {
             if (await TryReadAsync(member, cancellationToken) is { } credentials)

@@ -5,12 +5,15 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// <summary>Sends requests to the members of a cluster, directly or through SSH.</summary>
 internal interface IEtcdClusterClient
 {
-    /// <summary>Makes the next request read the certificates again, after they were replaced. No request may be running.</summary>
+    /// <summary>
+    /// Makes the next etcd request reload the client's TLS certificates. Call this method after the certificate files were replaced, and
+    /// only while no request is running.
+    /// </summary>
     void ReloadCredentials();
 
     /// <summary>Checks the health of all members of a topology in parallel.</summary>
-    /// <param name="topology">The topology. Pass the same object in every call.</param>
-    /// <returns>One result per member, in topology order. The result of a member that does not respond contains the reason.</returns>
+    /// <param name="topology">The topology. Callers must pass the same instance in every call.</param>
+    /// <returns>One result per member, in topology order. If a member does not respond, its result contains the reason.</returns>
     /// <exception cref="EtcdCertificateException">No client certificate is available.</exception>
     Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken);
 
@@ -48,7 +51,7 @@ internal interface IEtcdClusterClient
     Task SaveSnapshotAsync(
         EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, CancellationToken cancellationToken);
 
-    /// <summary>Sends a request, such as a maintenance request, to one member.</summary>
-    /// <exception cref="EtcdClusterException">The request failed. The error ID comes from <paramref name="call"/>.</exception>
+    /// <summary>Sends an etcd API request, such as a maintenance request, to one member.</summary>
+    /// <exception cref="EtcdClusterException">The request failed. <paramref name="call"/> specifies which error ID is reported.</exception>
     Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken);
 }

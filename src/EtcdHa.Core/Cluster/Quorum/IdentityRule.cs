@@ -5,9 +5,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Detects manifest changes that would change the identity of an existing member. With a different data directory, peer URL or initial
-/// cluster, etcd would start as a new, empty member, or as a member that the cluster does not know. A name that may belong to another
-/// member also counts as an identity change.
+/// Detects manifest changes that would change the identity of an existing member. With a different data directory, peer URL or
+/// initial-cluster flag, etcd would start as a new, empty member, or as a member that the cluster does not know. Renaming a member also
+/// counts as an identity change if another member might already have the new name.
 /// </summary>
 internal static class IdentityRule
 {
@@ -15,8 +15,10 @@ internal static class IdentityRule
     private const string Cluster = "initial-cluster";
     private static readonly string[] DirectoryFlags = ["data-dir", "wal-dir"];
 
-    /// <summary>Returns the identity settings that a new manifest would change; empty if the member keeps its identity.</summary>
-    /// <returns>One text per setting, with the old and the new value.</returns>
+    /// <summary>
+    /// Returns the settings that identify a member, such as its data directory and peer URL, that a new manifest would change.
+    /// </summary>
+    /// <returns>One description per changed setting, with the old and the new value. Empty if no such setting changes.</returns>
     public static IReadOnlyList<string> Changes(EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
     {
         if (host.Settings is not { } now || ObservedPod.Read(manifest) is not { } pod)
@@ -27,11 +29,11 @@ internal static class IdentityRule
         EtcdCommandLine then = pod.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]);
         EtcdQuorumMember? entry = view is { Quorum.IsMemberListKnown: true } ? view.Find(member) : null;
 
-        // Allow an unhealthy member to change its data directory if the new directory already holds this member's data. Otherwise, a
-        // manifest with a wrong data directory could not be rolled back.
+        // Allow an unhealthy member to change its data directory if the new directory already holds this member's data. The operator needs
+        // this exception to undo a manifest change that pointed etcd to the wrong data directory.
         bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.ServingState != EtcdServingState.Serving;
 
-        // A member may be renamed if it keeps its data and its peer URL, and no other member has the new name.
+        // A new manifest may rename a member if the member keeps its data and its peer URL, and no other member already has the new name.
         bool isRenamed = entry?.PeerUrls.Contains(then[PeerUrls]) == true && now[PeerUrls] == then[PeerUrls]
             && !view!.Quorum.Members.Any(m => m != entry && m.Name == then["name"]);
         string[] changed =
@@ -44,8 +46,9 @@ internal static class IdentityRule
         return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 
-    // Checks whether the initial-cluster flag of a new manifest matches etcd's member list. If the manifest renames the member, the new
-    // name is used for the comparison, because the member list shows the new name only after the member has restarted.
+    // Checks whether the initial-cluster flag of a new manifest matches etcd's member list. If the manifest renames the member, the member
+    // list still has the old name until the member restarts. The comparison therefore replaces the old name in the member list with the new
+    // name.
     private static bool MatchesMemberList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
         => view is { Quorum.IsMemberListKnown: true } && Set(then[Cluster]).SetEquals(
             view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));

@@ -3,12 +3,16 @@ using EtcdHa.Core.Cluster.Etcd;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Transfers leadership before the leader is stopped, so that the transfer is confirmed and no write waits for an election.
+/// Transfers etcd's leadership to another member before the current leader is stopped, and verifies the transfer. Writes then do not have
+/// to wait for a leader election.
 /// </summary>
 internal static class LeaderMove
 {
-    /// <summary>Transfers leadership. If a candidate does not take over within 5 s, the next candidate is tried.</summary>
-    /// <param name="without">The members that must not become leader, because they are about to be disrupted.</param>
+    /// <summary>
+    /// Transfers the leadership of the etcd cluster to another member. If the chosen member does not become leader within 5 s, the next
+    /// eligible member is tried.
+    /// </summary>
+    /// <param name="without">The members that must not become leader, because they are about to be stopped or restarted.</param>
     /// <param name="to">The name of the new leader; null to try the most up-to-date member first.</param>
     /// <returns>The ID of the new leader.</returns>
     /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
@@ -47,7 +51,8 @@ internal static class LeaderMove
         throw last ?? new EtcdClusterException(EtcdError.LeaderTransferFailed, leader.Name, none) { Subject = leaderMember };
     }
 
-    // Builds an EtcdMember for a leader that is not in the topology, from the endpoint at which that leader responded.
+    // Creates an EtcdMember object for an etcd leader that the topology does not list. The address and client port are taken from the
+    // leader's endpoint.
     private static EtcdMember MemberAt(string name, EtcdEndpoint endpoint)
         => new(name, endpoint.Host) { ClientPort = endpoint.ClientUrl.Port };
 }

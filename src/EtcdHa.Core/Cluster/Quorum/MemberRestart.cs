@@ -77,15 +77,18 @@ internal static class MemberRestart
         }
         catch (EtcdTimeoutException)
         {
-            // Treat an etcdutl that hangs as unavailable.
+            // etcdutl did not finish in time, so report that the host cannot run it.
             return null;
         }
     }
 
-    /// <summary>Stops a member and starts it with a new manifest, unless its data directory contains etcd v2 data.</summary>
+    /// <summary>
+    /// Stops a member and checks its data directory for etcd v2 data. Then starts the member with a new manifest, unless the check found v2
+    /// data.
+    /// </summary>
     /// <param name="manifest">The new manifest.</param>
-    /// <param name="tool">The command from <see cref="FindV2StoreToolAsync"/>.</param>
-    /// <returns>The reason why the data could not be checked; null if the check found no v2 data.</returns>
+    /// <param name="tool">The shell command that runs etcdutl, as returned by <see cref="FindV2StoreToolAsync"/>.</param>
+    /// <returns>Null if the check found no v2 data. If the check could not be performed, the reason why.</returns>
     /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>, and the errors of <see cref="RunStopScriptAsync"/>.</exception>
     public static async Task<string?> CheckV2StoreAsync(
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
@@ -102,10 +105,13 @@ internal static class MemberRestart
         return answer.Answer.Value("check-failed");
     }
 
-    /// <summary>Runs a script built with <see cref="MoveAsideScript.Stop"/>, and turns its exit code into an error.</summary>
-    /// <param name="longer">Extra time for the work that the script does in addition to stopping etcd.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back; <c>DefragmentationToolNotFound</c>;
-    /// <c>EtcdV2StoreInUse</c>.</exception>
+    /// <summary>
+    /// Runs a script that stops etcd, as built by <see cref="MoveAsideScript.Stop"/>. If the script fails, throws the error that
+    /// corresponds to its exit code.
+    /// </summary>
+    /// <param name="longer">The time to add to the script's timeout, if the script does other work besides stopping etcd.</param>
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, and its manifest was moved back into the
+    /// manifest folder. Also <c>DefragmentationToolNotFound</c> and <c>EtcdV2StoreInUse</c>.</exception>
     public static async Task<RemoteOutput> RunStopScriptAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, string what, string stop, CancellationToken cancellationToken,
         TimeSpan longer = default)

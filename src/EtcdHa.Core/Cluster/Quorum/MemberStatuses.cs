@@ -3,7 +3,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Quorum;
 
-/// <summary>Reports the state of each member of the cluster or the topology, and the cmdlet that fixes the member.</summary>
+/// <summary>
+/// Reports the state of every member that is in the running cluster or in the topology. For a member that has a problem, the report also
+/// names the cmdlet that fixes the problem.
+/// </summary>
 internal static class MemberStatuses
 {
     // Messages that etcd logs before it exits because of data that a restart cannot fix (raft: log.go, commitTo; etcdserver:
@@ -11,8 +14,9 @@ internal static class MemberStatuses
     private static readonly string[] DataLossMessages =
         ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
 
-    /// <param name="view">The cluster view, including the facts of all reachable hosts.</param>
-    /// <param name="hosts">The hosts, from which etcd's log is read for unhealthy members.</param>
+    /// <summary>Returns the status of every member that is in the running cluster or in the topology.</summary>
+    /// <param name="view">The observed state of the cluster and of all its reachable hosts.</param>
+    /// <param name="hosts">The members' hosts. They are used to read the etcd log of each unhealthy member.</param>
     public static async Task<IReadOnlyList<EtcdMemberStatus>> OfAsync(
         ClusterView view, ClusterHosts hosts, string stagingPath, CancellationToken cancellationToken)
     {
@@ -110,7 +114,8 @@ internal static class MemberStatuses
             : entry.ServingState == EtcdServingState.Unknown && host.Own.Count > 0 ? EtcdMemberState.Unknown
             : EtcdMemberState.Down;
 
-    // The member list has no name for a member until its first start, so the ID is used as its name.
+    // Checks whether a member has never started. Until its first start, a member has no name in etcd's member list, and EtcdHa uses its ID
+    // as its name.
     private static bool HasNeverStarted(EtcdQuorumMember entry) => entry.Name == entry.Id;
 
     private static string ReasonOf(EtcdMemberState state, EtcdQuorumMember? entry, HostEtcd? host, string log)

@@ -45,8 +45,9 @@ internal static class MemberStop
     /// Stops a member: moves its manifest out of the static pod folder, and waits until etcd has exited. <see cref="StartAsync"/> moves the
     /// manifest back.
     /// </summary>
-    /// <param name="mayBeCrashing">Whether to wait 3 s longer, because the kubelet may start a crashing etcd once more.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back.</exception>
+    /// <param name="mayBeCrashing">Whether etcd may be in a crash loop. If so, the method waits 3 s longer, because the kubelet may start
+    /// etcd one more time.</param>
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, and the manifest was put back.</exception>
     public static async Task TakeManifestOutAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, HostEtcd now, bool mayBeCrashing,
         CancellationToken cancellationToken)
@@ -58,8 +59,8 @@ internal static class MemberStop
     }
 
     /// <summary>
-    /// Puts the member's manifest back unchanged, and waits until the member is healthy and has therefore caught up. If the manifest is
-    /// already in place, the method only waits.
+    /// Starts a stopped member by moving its manifest back into the static pod folder. Then waits until the member is healthy, which shows
+    /// that it has caught up with the leader. If the manifest is already in that folder, the method only waits.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>, and the errors of
     /// <see cref="QuorumGuard.BeginDisruptionAsync"/>.</exception>

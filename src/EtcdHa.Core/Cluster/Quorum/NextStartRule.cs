@@ -43,8 +43,8 @@ internal static class NextStartRule
         => KubernetesKubelet(hostName, topology, member, host) ?? DataElsewhere(hostName, topology, member, host);
 
     /// <summary>
-    /// Returns an error if the member's data is not in the topology's data directory. If the member's manifest points to a different
-    /// directory that is empty, no error is returned, because replacing the manifest fixes the problem.
+    /// Returns an error if the member keeps its data in a directory other than the topology's data directory. There is no error if that
+    /// other directory is empty, because rewriting the member's manifest then fixes the path without losing data.
     /// </summary>
     public static EtcdHostException? DataElsewhere(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
     {
@@ -54,38 +54,42 @@ internal static class NextStartRule
             return isEmpty ? null : Mismatch(hostName, topology, member, other);
         }
 
-        // Return an error if the running etcd uses a database outside the data directory. Skip this error if the data's file system is not
-        // mounted, because the NotMounted check then reports a more accurate error.
+        // Return an error if the running etcd has a database open that is not in the data directory. If the data directory's file system is
+        // not mounted, return no error here, because the NotMounted method reports that cause more precisely.
         return host.MissingMount is null && host.Own.FirstOrDefault(p => p.HoldsOtherData) is { } etcd
             ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDirectory) { Subject = member }
             : null;
     }
 
-    /// <summary>Refuses if the file system of the data directory or of the write-ahead log is not mounted.</summary>
+    /// <summary>Returns an error if the file system of the data directory or of the write-ahead log is not mounted.</summary>
     public static EtcdHostException? NotMounted(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => host.MissingMount?.Refusal(hostName, member);
 
-    /// <summary>Refuses if --force-new-cluster is set, because the member would remove all other members at its next start.</summary>
+    /// <summary>
+    /// Returns an error if the member is configured with --force-new-cluster. With that flag, the member would remove all other members
+    /// from the cluster at its next start.
+    /// </summary>
     public static EtcdHostException? ForceNewCluster(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
     {
         string manifest = host.Stopped is null ? MemberSteps.ManifestPath : MemberSteps.StoppedManifestPath;
         return host.ForcesNewCluster ? new(EtcdError.ForceNewClusterSet, hostName, member.Name, manifest) { Subject = member } : null;
     }
 
-    /// <summary>Refuses if the host's kubelet belongs to a Kubernetes cluster.</summary>
+    /// <summary>Returns an error if the host is a Kubernetes node, which means that its kubelet has joined a Kubernetes cluster.</summary>
     public static EtcdHostException? KubernetesKubelet(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesNode.Refusal(hostName, member, host.Kubeconfig);
 
     /// <summary>
-    /// Runs a check for each member whose host has been inspected, and returns the errors. The errors show the member's name in place of
-    /// the host name.
+    /// Runs the given check on each member, and returns the errors. Members whose hosts were not inspected are skipped. The error messages
+    /// identify a host by its member's name.
     /// </summary>
     public static IEnumerable<EtcdHostException> Refusals(ClusterView view, IEnumerable<EtcdMember> members, Check check)
         => members.Select(m => view.Hosts.TryGetValue(m.Name, out HostEtcd? host) ? check(m.Name, view.Quorum.Topology, m, host) : null)
             .OfType<EtcdHostException>();
 
     /// <summary>
-    /// Overrides the quorum guard's decision with a refusal if the state of a member's host makes the member's next start unsafe.
+    /// Changes the quorum guard's decision to a refusal if an affected member could not safely start again, for example because its data
+    /// directory is not mounted. Otherwise, returns the decision unchanged.
     /// </summary>
     public static EtcdQuorumDecision Apply(EtcdQuorumDecision decision, ClusterView view)
     {

@@ -13,8 +13,8 @@ internal sealed record OperationSettings
     public bool IsDryRun { get; init; }
 
     /// <summary>
-    /// Whether -AllowQuorumLoss is set. If true, the quorum guard still waits for a change to become safe, but then allows the change even
-    /// if it is not safe.
+    /// Whether -AllowQuorumLoss is set. If true, the quorum guard still waits for a change to become safe. If the change is still unsafe
+    /// after the wait, the quorum guard allows the change anyway.
     /// </summary>
     public bool MayLoseQuorum { get; init; }
 

@@ -10,8 +10,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Protects the quorum. Every action that stops or restarts etcd is first checked here against a fresh view of the cluster, and the
-/// member's recovery is verified here afterwards. Only one disruption runs at a time, under the locks of the cluster's hosts.
+/// Protects the quorum. Before any action stops or restarts etcd, this class queries the cluster and checks that the action is safe.
+/// Afterwards, it verifies that the member has recovered. Only one member is stopped or restarted at a time, and the cluster's hosts are
+/// locked meanwhile.
 /// </summary>
 internal sealed class QuorumGuard(
     EtcdTopology topology, ClusterHosts hosts, IEtcdClusterClient health, OperationSettings settings, OperationLog log,
@@ -20,7 +21,7 @@ internal sealed class QuorumGuard(
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
 
-    // Warn when a wait lasts longer than this, because the command would otherwise seem to hang.
+    // How long the quorum guard waits for the cluster before it prints a warning. Without the warning, the command would seem to hang.
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
@@ -28,8 +29,8 @@ internal sealed class QuorumGuard(
     private ClusterView? _lost;
 
     /// <summary>
-    /// Clears the kubelet's CrashLoopBackOff delay for a member's etcd. Exposed for callers that keep waiting for a member after
-    /// <see cref="WaitForRecoveryAsync"/> has returned.
+    /// The helper that clears the kubelet's CrashLoopBackOff delay for a member's etcd. Callers use it if they keep waiting for a member
+    /// after <see cref="WaitForRecoveryAsync"/> has returned.
     /// </summary>
     public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
 
@@ -40,8 +41,8 @@ internal sealed class QuorumGuard(
         => await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
 
     /// <summary>
-    /// Runs one <see cref="NextStartRule"/> check on the host of each given member, and throws if the check fails on any host. Unreachable
-    /// hosts are skipped.
+    /// Checks on each given member's host that the member's etcd can be started safely. The caller chooses which
+    /// <see cref="NextStartRule"/> check to run. Throws if the check fails on any host. Unreachable hosts are skipped.
     /// </summary>
     /// <exception cref="EtcdHostException">A check failed; nothing was changed.</exception>
     public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
@@ -56,14 +57,17 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Refuses a disruption early if it is unsafe and waiting cannot make it safe. The quorum must still be checked again just before the
-    /// disruption.
+    /// Checks in advance whether a member can be stopped, restarted or removed. Throws if that would endanger the quorum and waiting would
+    /// not help. The caller must still check the quorum again just before it acts.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
     public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
         => RequirePossibleAsync([disruption], cancellationToken);
 
-    /// <summary>Refuses a rolling change early if disrupting any one of the members is unsafe and waiting cannot make it safe.</summary>
+    /// <summary>
+    /// Checks in advance whether the given members can be restarted or stopped one at a time. Throws if doing so for any member would
+    /// endanger the quorum and waiting would not help.
+    /// </summary>
     public Task RequirePossibleAsync(EtcdQuorumStep step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
 
@@ -136,7 +140,7 @@ internal sealed class QuorumGuard(
         {
             EtcdMember next = left.MinBy(m => view.Find(m) switch
             {
-                // An unhealthy member goes first: disrupting it costs no availability, and may fix it.
+                // Restart or stop unhealthy members first. They serve no clients anyway, and a restart may fix them.
                 not { ServingState: EtcdServingState.Serving } => 0,
                 { IsLeader: true } => 2,
                 _ => 1,
@@ -151,8 +155,8 @@ internal sealed class QuorumGuard(
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
         }
 
-        // Checks the quorum before the first change to the member. The quorum is checked again later, before each change that stops the
-        // member's etcd.
+        // Waits until the quorum allows it, and then restarts or stops one member. The disrupt callback may take several steps, so the
+        // quorum is checked again just before each step that stops the member's etcd.
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
             await WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
@@ -243,9 +247,9 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Removes a member from etcd's member list. A healthy member is stopped first, if the quorum allows it. A stopped etcd finishes its
-    /// pending requests, whereas a removed etcd fails them with "raft: stopped", and clients do not retry. If the removal fails after the
-    /// stop, the member is started again.
+    /// Removes a member from etcd's member list. If the quorum allows it, a healthy member is stopped before the removal, so that it can
+    /// finish its pending requests. An etcd that is removed while running fails those requests with "raft: stopped", and clients do not
+    /// retry them. If the removal fails, the stopped member is started again.
     /// </summary>
     /// <param name="id">The member's ID, in hex.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
@@ -257,8 +261,8 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // A stopped member still counts toward the quorum size until it is removed, so remove it quickly. Use a short health timeout, and
-        // skip the usual wait for the cluster to stay healthy.
+        // Remove the stopped member quickly, because it still counts as a voter and so lowers the cluster's fault tolerance. To save time,
+        // use a short health timeout, and do not wait for the cluster to stay healthy for a while first.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -311,8 +315,8 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Replace the CA certificate on a host only if the member passes a health check that uses the staging folder's CA. A passed check
-        // proves that the running etcd already uses that CA, so the replacement only corrects a wrong file.
+        // Before replacing the CA certificate file on a host, run a health check on the member with the staging folder's CA. If the check
+        // passes, the running etcd already uses that CA, so replacing the file is safe. If the check fails, refuse the replacement.
         if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
@@ -343,8 +347,8 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // Only the etcdutl of etcd 3.5 can check for data from the etcd v2 API. Use the etcdutl in the new manifest's image if that image
-        // has etcd 3.5. Otherwise, use the old manifest's image.
+        // Choose the image whose etcdutl will check the member for data from the etcd v2 API. Only etcd 3.5 has this check. Use the image
+        // in the new manifest if it contains etcd 3.5, and otherwise the image in the old manifest.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -353,8 +357,8 @@ internal sealed class QuorumGuard(
             return;
         }
 
-        // The member is stopped for the etcd v2 data check, and is started with its old manifest if v2 data is found. Before stopping the
-        // member, verify that such a start would be safe.
+        // Verify that the member could safely start again with its old manifest. The check for etcd v2 data stops the member, and must
+        // restart it with the old manifest if such data is found.
         EtcdMember member = permit.Member;
         if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
         {
@@ -368,7 +372,8 @@ internal sealed class QuorumGuard(
             string? tool = await MemberRestart.FindV2StoreToolAsync(session, topology, image, cancellationToken);
             if (_lost is null)
             {
-                // Check the quorum again, because finding etcdutl may have taken a minute or more.
+                // Check the quorum again before stopping the member. Locating etcdutl on the host may have taken a minute or more, so the
+                // earlier quorum check may be outdated.
                 await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Restart, member), cancellationToken);
             }
 
@@ -397,14 +402,14 @@ internal sealed class QuorumGuard(
     {
         log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
-        // Forget the earlier health checks. The cluster must stay healthy for the whole stability period after the restart, so time before
-        // the restart must not count.
+        // Discard the results of earlier health checks. After the restart, the cluster must stay healthy for the configured time
+        // (StabilityPeriod), and healthy time from before the restart must not count.
         _observer.Reset();
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // Clear the kubelet's CrashLoopBackOff delay now, so that etcd starts at once. Waiting for etcd below would also clear the
-            // delay, but that wait may be skipped if the cluster has no quorum.
+            // Clear the kubelet's CrashLoopBackOff delay now, so that etcd starts at once. AwaitRestartAsync also clears the delay, but
+            // that call may be skipped if the cluster has no quorum.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -439,8 +444,9 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Waits until a restarted member's etcd process is running. If the cluster has no quorum, no health check can confirm the start. In
-    /// that case, the process must keep running for the configured stability period, which rules out a crash loop.
+    /// Waits until a restarted member's etcd process is running. If the cluster has no quorum, a health check cannot confirm that etcd
+    /// started successfully. The process must then keep running for <see cref="OperationSettings.StabilityPeriod"/>, to show that it is not
+    /// in a crash loop.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>.</exception>
     public async Task<EtcdProcess> AwaitProcessAsync(DisruptionPermit permit, CancellationToken cancellationToken)
@@ -572,13 +578,13 @@ internal sealed class QuorumGuard(
     // waits end quickly.
     private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
-    // Returns the pause before the next poll. The pause is shortened if the cluster will have been healthy for the required stability
-    // period before then.
+    // Returns how long to pause before the next health check. The cluster must stay healthy for a configured time (StabilityPeriod). If
+    // less than one poll interval of that time remains, the pause lasts only for the remainder.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
-    // Waits until the cluster either has a quorum or is confirmed to have lost it (IsLost). A missing quorum is not confirmed at once,
-    // because a leader election causes the same symptom for a second or two.
+    // Waits until it is clear whether the cluster has a quorum. One check without a quorum does not prove a quorum loss, because the
+    // cluster also appears to have no quorum for a second or two during a leader election.
     private Task<ClusterView> SettleAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => StartPoll(TimeSpan.MaxValue).UntilAsync(
             () => _observer.ObserveAsync(members, cancellationToken),
@@ -599,8 +605,9 @@ internal sealed class QuorumGuard(
         bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
-    // Checks whether the cluster has regained its quorum and may depend on this member, which must then not be restarted. This check runs
-    // while all members are changed in parallel after a quorum loss. Each call therefore creates its own ClusterObserver.
+    // Checks whether the cluster has regained its quorum and may need this member to keep it. If so, the member must not be restarted.
+    // After a quorum loss, this method runs for all members in parallel, so each call uses its own ClusterObserver instead of the shared
+    // one.
     private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);

@@ -10,12 +10,12 @@ namespace EtcdHa.Core.Cluster.Quorum;
 internal sealed class DisruptionDeferredException : Exception;
 
 /// <summary>
-/// Sends changes that disrupt etcd through the quorum guard, and reports them as done only after etcd has recovered. Other changes are
-/// applied immediately.
+/// Asks the quorum guard for permission before each change that stops or restarts etcd, and then waits for etcd to recover before the
+/// change counts as done. Changes that do not affect a running etcd are applied immediately.
 /// </summary>
-/// <param name="quorumGuard">Null while members are being changed in parallel. A disruptive change then throws
-/// <see cref="DisruptionDeferredException"/>.</param>
-/// <param name="inner">An optional hook that is called after the quorum guard allows a change, and again after the recovery.</param>
+/// <param name="quorumGuard">The quorum guard, or null while members are being changed in parallel. If null, a change that would stop or
+/// restart etcd throws <see cref="DisruptionDeferredException"/>.</param>
+/// <param name="inner">An optional hook that is called after the quorum guard allows a change, and again after etcd has recovered.</param>
 internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession session, MemberTarget target, IChangeHook? inner = null)
     : IChangeHook
 {
@@ -23,18 +23,21 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
     private DisruptionPermit? _permit;
     private HostEtcd? _seen;
 
-    /// <summary>Whether a manifest was installed for a member that was not running and already has data.</summary>
+    /// <summary>
+    /// Whether etcd was started on existing data: a manifest was installed for a member that was not running but already had etcd data.
+    /// </summary>
     public bool HasStartedOnData { get; private set; }
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Remember the state of etcd from the first inspection of the host. If the host had an etcd process, manifest or data, the state is
-    // queried again just before any change that stops or restarts etcd.
+    // Saves the state of etcd that the first inspection of the host found. If that inspection found an etcd process, manifest or data, the
+    // host is inspected again just before any change that stops or restarts etcd.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
     {
-        // Starting the kubelet also starts etcd if the host already has an etcd manifest. So check that it is safe to start etcd.
+        // If the host already has an etcd manifest, starting the kubelet also starts etcd. Before the kubelet is started, check that etcd
+        // can start safely.
         if (_seen is { Manifest: not null } and ({ Own.Count: 0 } or { IsKubeletRunning: false })
             && changes.Any(c => c.Step.Effect == StepEffect.RestartsKubelet))
         {
@@ -82,8 +85,8 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         }
     }
 
-    // Checks whether a change can interrupt a running etcd. A manifest change counts only if the content changes, because the kubelet
-    // ignores the file's owner and mode. Writing a CA file counts only if it replaces a different CA.
+    // Checks whether a change to a host can stop or restart a running etcd. A change to the manifest counts only if its content changes,
+    // because the kubelet ignores the file's owner and mode. Writing a CA file counts only if it replaces a different CA.
     private static bool Disrupts(StepChange change) => change.Step.Effect switch
     {
         StepEffect.None => false,

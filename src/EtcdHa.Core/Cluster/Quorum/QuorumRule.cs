@@ -22,6 +22,7 @@ internal static class QuorumRule
         "Make the members reachable on their client port or over SSH, or pass the cluster's staging folder "
         + "with -StagingPath. Then run the command again. The quorum may depend on a member that cannot be queried.";
 
+    /// <summary>Decides whether it is safe to stop, restart, add or remove the given members.</summary>
     /// <param name="stabilityPeriod">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
     public static EtcdQuorumDecision Decide(Disruption disruption, ClusterView view, TimeSpan? stabilityPeriod = null)
     {
@@ -53,7 +54,8 @@ internal static class QuorumRule
             && EtcdIds.Hex(data.MemberId) == view.Find(member)?.Id
             && Decide(new Disruption(EtcdQuorumStep.Stop, member), view, TimeSpan.Zero).Reason == EnoughHealthyMembers;
 
-    // The conditions below are tested in order. The first condition that matches decides whether to allow the action, wait or deny it.
+    // Decides whether to allow, delay or deny an action such as stopping a member. The rules below are tested in order, and the first rule
+    // that matches determines the result.
     private static Evaluation Evaluate(Disruption disruption, ClusterView view, Numbers numbers, TimeSpan stabilityPeriod)
     {
         EtcdQuorum cluster = view.Quorum;
@@ -112,8 +114,8 @@ internal static class QuorumRule
     private static Evaluation Deny(EtcdQuorumReason reason, string text, string remedy)
         => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
 
-    // Checks that the members' hosts can carry out a stop or restart. A kubelet that is not running cannot stop or start a pod. With
-    // several etcd processes on a host, it is unclear which process a manifest change would stop.
+    // Checks whether each affected host is able to stop or restart its member. The kubelet must be running, because it stops and starts the
+    // etcd pod. The host must not run several etcd processes, because it would be unclear which one a manifest change stops.
     private static Evaluation? OfHosts(Disruption disruption, ClusterView view) => disruption.Members
         .Where(m => disruption.MakesUnavailable && view.Hosts.ContainsKey(m.Name))
         .Select(m => (m.Name, Host: view.Hosts[m.Name]))
@@ -136,8 +138,8 @@ internal static class QuorumRule
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
         return disruption.Step switch
         {
-            // A new voter increases the number of members needed for quorum, but is not healthy until it has started. As an exception, etcd
-            // allows adding a second member to a single-member cluster.
+            // Adding a voter increases the quorum size at once, but the new voter counts as healthy only after it has started. A
+            // single-member cluster is exempt from this rule, because etcd always allows adding a second member.
             EtcdQuorumStep.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
             EtcdQuorumStep.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 

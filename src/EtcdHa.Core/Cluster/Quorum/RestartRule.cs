@@ -9,6 +9,7 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal static class RestartRule
 {
+    /// <summary>Checks whether a member can safely restart with the given manifest.</summary>
     /// <returns>The error that forbids the restart; null if the restart is safe.</returns>
     public static EtcdHostException? Refusal(string hostName, EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
         => IdentityRule.Changes(member, manifest, host, view) is { Count: > 0 } changes
@@ -30,8 +31,8 @@ internal static class RestartRule
             return null;
         }
 
-        // Refuse to start an etcd minor version that is too old to read the stored data. Skip this check if the data's version is uncertain
-        // because a member has not reported its version. The older etcd may then still be able to read the data.
+        // Refuse to start an etcd version that is too old to read the stored data. Refuse only if the data's version is known for certain.
+        // If a member has not reported its version, the data may still be in an older format that the requested etcd can read.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)

@@ -5,8 +5,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Explains why members are unhealthy. It combines each endpoint's error with etcd's log, or with the reason why etcd did not start, if the
-/// host responds in time.
+/// Explains why members are unhealthy. Each explanation contains the error from the member's health check. If the member's host responds in
+/// time, the explanation also contains messages from etcd's log, or the reason why etcd did not start.
 /// </summary>
 internal sealed class UnhealthyReasons(ClusterHosts hosts)
 {

@@ -3,7 +3,10 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>A cluster is bootstrapped once. After that, only a restore may start members that have no data.</summary>
+/// <summary>
+/// The safety checks that prevent an existing cluster from being bootstrapped a second time. Once a cluster has been bootstrapped, only a
+/// restore may start members that have lost their data.
+/// </summary>
 internal static class BootstrapRule
 {
     /// <summary>
@@ -15,8 +18,9 @@ internal static class BootstrapRule
         InspectedHost[] empty = [.. facts.WithoutData];
         InspectedHost[] startable = request.Operation switch
         {
-            // The following commands write no manifest, so they cannot start etcd on a host without one. But they can fix a problem that
-            // has kept an existing manifest from starting. So count only the hosts that have a manifest or a running etcd.
+            // The operations in the next line write no etcd manifest, so they cannot start etcd on a host that has no manifest. But they
+            // can fix a problem that has kept etcd from starting on a host that has a manifest. So a host counts as startable only if it
+            // has a manifest or a running etcd.
             CopyFiles or ReplaceFiles or ConfigureKubelet or RenewCertificates => [.. empty.Where(h => h.Etcd.MayRun)],
             Stop when request.Targets.All(target => empty.Any(h => h.Member == target)) => [],
             AddMember or RemoveMember or RepairMember when facts.MemberList is not null => [],
@@ -39,8 +43,8 @@ internal static class BootstrapRule
     /// </summary>
     public static EtcdHaException? OfMember(ClusterFacts facts, ChangeRequest request)
     {
-        // Find a target member that has lost its data. Skip members that have never started, because they had no data to lose. Such members
-        // are recognized by their missing client URLs in etcd's member list.
+        // Among the members that the command would change, find one that has lost its etcd data. Skip members that have never started,
+        // because they had no data to lose. A member that has never started has no client URLs in etcd's member list.
         InspectedHost? lost = facts.WithoutData.FirstOrDefault(
             h => request.IsTarget(h.Member) && facts.EntryAt(h.Member) is not { ClientUrls.Count: 0 });
         return facts.IsBootstrapped && request.Operation is Install && lost is not null
@@ -54,9 +58,9 @@ internal static class BootstrapRule
     private static EtcdHostException? NotMounted(IEnumerable<InspectedHost> hosts)
         => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
-    // Checks whether the hosts without etcd data form a quorum of the --initial-cluster list in this host's manifest. If so, they could
-    // bootstrap a new, empty cluster. That list omits members that were added later, so its quorum can be smaller than the current
-    // cluster's quorum.
+    // Checks whether the hosts without etcd data could bootstrap a new, empty cluster. They could if they are a majority of the members
+    // that --initial-cluster lists in the given host's manifest. --initial-cluster omits members that were added later, so this majority
+    // can be smaller than the current cluster's quorum.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
     {
         if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] != InitialClusterState.New)

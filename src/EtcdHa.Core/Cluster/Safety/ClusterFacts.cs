@@ -69,16 +69,16 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     public bool HasCommittedData { get; init; }
 
     /// <summary>
-    /// The members that are missing from the topology, although they are running or have the cluster's data. Each is formatted as
-    /// <c>name at URL</c>. The list is filled only if etcd's member list is unavailable.
+    /// The members that are running or have this cluster's data, but that the topology does not list. Each entry has the form
+    /// <c>name at URL</c>. This property is filled only if etcd's member list could not be read.
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 
     public int Quorum => (Topology.Members.Count / 2) + 1;
 
     /// <summary>
-    /// The ID of the topology's cluster: the recorded ID, or else the most common ID in the data of hosts that were installed from this
-    /// topology. Null if the cluster has not been started yet.
+    /// The cluster ID. If the topology records no ID, the ID is taken from the etcd data on the hosts that were installed from this
+    /// topology; if those hosts disagree, the most common ID wins. Null if the cluster has not been started yet.
     /// </summary>
     public string? ClusterId => Topology.ClusterId
         ?? Hosts.Where(IsOfThisBuild).GroupBy(h => h.ClusterId).MaxBy(group => group.Count())?.Key;
@@ -88,7 +88,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         => Topology.ClusterId is not null || HasCommittedData || (RunningClusterId is not null && RunningClusterId == ClusterId);
 
     /// <summary>
-    /// Whether the initial cluster token is known. False if the token was generated and the staging folder that recorded it is missing.
+    /// Whether the cluster's initial-cluster-token is known. A token that EtcdHa generated is recorded only in the staging folder, so the
+    /// token is unknown if that folder is missing.
     /// </summary>
     public bool IsTokenKnown => EtcdIds.AreKnown(Topology) && (Staged.Topology is not null || !Topology.IsTokenGenerated);
 
@@ -110,8 +111,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     public HostRole RoleOf(InspectedHost host)
     {
-        // A host that has this member's staged peer certificate is not part of another cluster, even if its cluster ID differs: a restore
-        // changes the cluster ID but keeps the certificates.
+        // Check whether the host has the same peer certificate as the staging folder has for this member. If so, the host does not belong
+        // to another cluster, even if its cluster ID differs. A restore changes the cluster ID but keeps the certificates.
         const string Peer = KubeadmCertificates.PeerName;
         string? peer = host.Certificates.GetValueOrDefault(Peer)?.Document?.Sha256;
         bool hasOwnCertificate = peer is not null && peer == Staged.Leaves.GetValueOrDefault((host.Member.Name, Peer))?.Document?.Sha256;

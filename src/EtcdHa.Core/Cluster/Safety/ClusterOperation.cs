@@ -1,7 +1,8 @@
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>
-/// The kind of change that a command is about to make to a cluster's hosts. The safety rules know a command only by this value.
+/// The kind of change that a command is about to make to a cluster's hosts. The safety checks use this value, not the cmdlet's name, to
+/// decide whether the command may run.
 /// </summary>
 internal enum ClusterOperation
 {
@@ -13,15 +14,18 @@ internal enum ClusterOperation
     /// <summary>A command that writes static pod manifests and the files that the manifests depend on.</summary>
     Install,
 
-    /// <summary>Copies certificates and kubeadm configurations from the staging folder.</summary>
+    /// <summary>A command that copies certificates and kubeadm configurations from the staging folder to the hosts.</summary>
     CopyFiles,
 
-    /// <summary>Copies files like <see cref="CopyFiles"/>, and also replaces the hosts' CA at the operator's request.</summary>
+    /// <summary>
+    /// A command that copies files to the hosts, like <see cref="CopyFiles"/>, and also replaces the hosts' CA certificate because the
+    /// operator asked for that.
+    /// </summary>
     ReplaceFiles,
 
     ConfigureKubelet,
 
-    /// <summary>Writes the members' endpoints into the API servers' configuration.</summary>
+    /// <summary>A command that writes the members' client URLs into the configuration of the Kubernetes API servers.</summary>
     ConfigureClients,
 
     ScheduleBackups,
@@ -42,17 +46,20 @@ internal enum ClusterOperation
     RemoveMember,
     RepairMember,
 
-    /// <summary>Changes a member's name or address.</summary>
+    /// <summary>A command that changes a member's name or address.</summary>
     ChangeMember,
 
     Restore,
 }
 
-/// <summary>A command's request to change a cluster.</summary>
-/// <param name="Targets">The members that the command targets.</param>
+/// <summary>Describes the change that a command is about to make to a cluster, for the safety checks.</summary>
+/// <param name="Targets">The members that the command will change.</param>
 internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<EtcdMember> Targets)
 {
-    /// <summary>Whether the operator accepts that removing or replacing the member makes an unfinished upgrade irreversible.</summary>
+    /// <summary>
+    /// Whether the operator specified -FinishUpgrade. That switch allows removing or replacing the last member that runs the old etcd
+    /// version during an unfinished upgrade. Afterwards, the upgrade can no longer be rolled back.
+    /// </summary>
     public bool MayFinishUpgrade { get; init; }
 
     /// <summary>Whether the operator abandons an unfinished CA rotation whose staging folder is lost, and starts a new rotation.</summary>

@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal static class FreshnessRule
 {
     /// <summary>
-    /// Refuses every command if the topology has an outdated cluster ID. The ID becomes outdated after a restore, which gives the cluster a
+    /// Refuses a command if the cluster ID in the topology is outdated. This happens after a restore, because a restore gives the cluster a
     /// new ID.
     /// </summary>
     public static EtcdHaException? OfClusterId(ClusterFacts facts, ChangeRequest request)
@@ -29,8 +29,10 @@ internal static class FreshnessRule
             : null;
     }
 
-    /// <summary>Refuses a command if the cluster only looks lost because its members have moved to hosts that the topology does not list.
-    /// A restore would then start a second cluster beside the first.</summary>
+    /// <summary>
+    /// Refuses a command if the cluster's members have moved to hosts that the topology does not list. With such an outdated topology, a
+    /// running cluster appears to be lost, and a restore would start a second cluster.
+    /// </summary>
     public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
     {
         string[] moved = facts.WithoutData.Count() >= facts.Quorum ? [.. MemberDifferences(facts)] : [];
@@ -38,7 +40,10 @@ internal static class FreshnessRule
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop) ? Stale(facts, string.Join("; ", newer)) : null;
     }
 
-    /// <summary>Refuses a command that would reinstate an old CA, old certificates, old members or an old version of etcd.</summary>
+    /// <summary>
+    /// Refuses a command if an outdated topology or staging folder would make it overwrite the hosts with an old CA, old certificates, an
+    /// old member list or an old etcd version.
+    /// </summary>
     public static EtcdHaException? OfContent(ClusterFacts facts, ChangeRequest request)
     {
         string[] newer =
@@ -69,9 +74,9 @@ internal static class FreshnessRule
             : [];
     }
 
-    // Detects an outdated staging folder by comparing its certificates with the certificates on all hosts. Checking only the hosts that the
-    // command changes is not enough. For example, the host of a member under repair has no newer certificate to compare with, so that
-    // member would get an outdated key from the staging folder.
+    // Detects an outdated staging folder by comparing its certificates with the certificates on the hosts. All hosts are compared, not only
+    // the hosts that the command changes. For example, the host of a member under repair may have lost its certificates. Only the other
+    // hosts can then reveal that the staging folder is outdated.
     private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
     {
         bool issuesNewOnes = operation is RenewCertificates or RotateCa;
@@ -94,9 +99,9 @@ internal static class FreshnessRule
                 || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // Finds settings that someone else changed on the hosts. A setting is reported if its value on a host differs from the topology,
-    // although the operator has not edited that setting. The operator's edits are detected by comparing the topology with the last applied
-    // topology, which the staging folder stores.
+    // Finds settings that another operator changed on the hosts. Such a setting differs between a host and the topology, although the
+    // current operator has not edited it in the topology. To detect edits, the topology is compared with the last applied topology in the
+    // staging folder.
     private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
@@ -127,13 +132,13 @@ internal static class FreshnessRule
     {
         Auxiliary or Restore => [],
 
-        // For commands that change the membership, compare only the member names in etcd's member list with the topology. These commands
-        // check the peer URLs themselves, because an interrupted membership change may have left a different peer URL.
+        // For commands that add, remove, repair or change a member, check only that the member names in etcd's member list match the
+        // topology. Peer URLs may differ after an interrupted membership change, so these commands check the peer URLs themselves.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
             .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
-        // The commands below do not write a member list to the hosts, so an outdated topology is acceptable. Only the members that such a
-        // command targets must have the same name and address in etcd's member list and in the topology.
+        // These commands write no member list to the hosts, so they can run with an outdated topology. Check only the members that the
+        // command acts on: each must have the same name and address in the topology as in etcd's member list.
         Operate or Stop or UninstallCluster or ConfigureKubelet
             => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
         _ => MemberDifferences(facts),

@@ -9,7 +9,9 @@ internal static class HostIdentityRule
         => facts.Hosts.Where(h => request.IsTarget(h.Member)).Select(h => OfTarget(facts, request.Operation, h))
             .FirstOrDefault(refusal => refusal is not null);
 
-    /// <summary>Returns the error for a host that belongs to another cluster; null for any other host.</summary>
+    /// <summary>
+    /// Returns an error if the host belongs to a different etcd cluster than the topology describes. Otherwise returns null.
+    /// </summary>
     public static EtcdHostException? OfForeignHost(ClusterFacts facts, InspectedHost host) => facts.RoleOf(host) == HostRole.Foreign
         ? new EtcdHostException(EtcdError.HostBelongsToOtherCluster, host.HostName, host.Member.Name, Describe(host), facts.Refresh)
         {
@@ -20,8 +22,9 @@ internal static class HostIdentityRule
     private static EtcdHostException? OfTarget(ClusterFacts facts, ClusterOperation operation, InspectedHost host)
         => facts.RoleOf(host) switch
         {
-            // If a member's host now belongs to another cluster, refuse every command except Remove-EtcdMember and Repair-EtcdMember. These
-            // two cmdlets are allowed because they fix the problem by changing etcd's member list. They must not connect to that host.
+            // If a member's host now belongs to a different etcd cluster, refuse every command except Remove-EtcdMember and
+            // Repair-EtcdMember. These two cmdlets are allowed because they can remove the lost member from etcd's member list. They must
+            // not connect to the member's host.
             HostRole.Foreign => operation is RemoveMember or RepairMember ? null : OfForeignHost(facts, host),
             HostRole.Leftover when host.IsInstalled
                 && operation is not (Auxiliary or Stop or UninstallCluster or RemoveMember or RepairMember or Restore)

@@ -22,20 +22,24 @@ internal sealed partial record InspectedHost(
     public string? KubeadmConfig { get; init; }
 
     /// <summary>
-    /// The members in the host's initial-cluster setting. The setting is read from kubeadmcfg.yaml, which EtcdHa keeps up to date. Without
-    /// that file, it is read from the manifest, which lists the members as of this member's first start.
+    /// The members that this host's initial-cluster setting lists. The setting is read from the host's kubeadmcfg.yaml, which EtcdHa keeps
+    /// up to date. If that file is missing, the setting is read from the etcd manifest, which lists only the members that existed when this
+    /// host's member first started.
     /// </summary>
     public IEnumerable<(string Name, string PeerUrl)> KnownMembers
         => InitialClusterEntry().Matches(KubeadmConfig ?? Etcd.Settings?["initial-cluster"] ?? "")
             .Select(entry => (entry.Groups[1].Value, entry.Groups[2].Value));
 
-    /// <summary>Whether etcd is running on the host, or has an active or stopped manifest there.</summary>
+    /// <summary>
+    /// Whether etcd is installed on the host: etcd is running, its static pod manifest exists, or Stop-EtcdMember has moved the manifest
+    /// aside.
+    /// </summary>
     public bool IsInstalled => Etcd.MayRun || Etcd.Stopped is not null;
 
     /// <summary>The cluster ID in etcd's write-ahead log on the host; null if the host has no readable etcd data.</summary>
     public string? ClusterId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.ClusterId) : null;
 
-    /// <summary>The member ID in the data's write-ahead log; null without readable data.</summary>
+    /// <summary>The member ID in etcd's write-ahead log on the host; null if the host has no readable etcd data.</summary>
     public string? MemberId => Etcd.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : null;
 
     public PlacedCertificate? Ca => Certificates.GetValueOrDefault(KubeadmCertificates.CaName);

@@ -7,8 +7,9 @@ internal static class SafetyRules
 {
     /// <summary>Returns the error of the first safety rule that forbids the requested change; null if no rule forbids it.</summary>
     /// <remarks>
-    /// The rules are ordered so that the error names the root cause. For example, the rule for an interrupted restore comes first, because
-    /// such a restore also makes a host's data look like another cluster's.
+    /// The rules are ordered so that the error names the root cause. For example, an interrupted restore can make a host look as if it
+    /// belongs to another cluster. The rule that detects an interrupted restore therefore runs before the rule that detects hosts of other
+    /// clusters.
     /// </remarks>
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
         => UnfinishedRule.OfRestore(facts, request)
@@ -21,9 +22,8 @@ internal static class SafetyRules
             ?? FreshnessRule.OfContent(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
 
-    // Checks, before the command changes anything, that each member's next start would be safe (NextStartRule). The quorum guard repeats
-    // this check just before it stops or starts a member. That alone would be too late, because the command may have changed other things
-    // by then.
+    // Checks that etcd could start safely on each member's host (see NextStartRule), before the command changes anything. The quorum guard
+    // makes the same check just before it stops or starts a member, but by then the command may already have made other changes.
     private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)
     {
         NextStartRule.Check? check = request.Operation switch

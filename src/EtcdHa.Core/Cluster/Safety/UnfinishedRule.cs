@@ -13,7 +13,9 @@ namespace EtcdHa.Core.Cluster.Safety;
 /// </summary>
 internal static class UnfinishedRule
 {
-    /// <summary>Checks whether a restore has started and the cluster cannot get a quorum until the restore is finished.</summary>
+    /// <summary>
+    /// Checks whether a restore from a snapshot is unfinished, and the cluster cannot reach a quorum without finishing it.
+    /// </summary>
     public static bool IsRestoring(ClusterFacts facts)
     {
         InspectedHost[] marked = [.. facts.Hosts.Where(h => h.Restore is not null && facts.RoleOf(h) != HostRole.Foreign)];
@@ -23,16 +25,16 @@ internal static class UnfinishedRule
             return false;
         }
 
-        // An interrupted restore stops counting as in progress if the old cluster can be started again. That is the case when enough hosts
-        // for a quorum still have their data from before the restore, for example because lost hosts have come back.
+        // Treat an interrupted restore as no longer in progress if the old cluster can be started again. The old cluster can be started if
+        // a quorum of hosts still has the data from before the restore, for example because lost hosts have come back.
         string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
         return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
             .Any(group => group.Count() >= facts.Quorum);
     }
 
     /// <summary>
-    /// Returns the hosts that still have the working files of a finished restore. Those files hold a full copy of the etcd data. A restore
-    /// counts as finished if the cluster has a quorum and all of these hosts have their manifests.
+    /// Returns the hosts that still have the temporary files of a finished restore. Those files hold a full copy of the etcd data. A
+    /// restore counts as finished if the cluster has a quorum and every host with such files has its etcd manifest installed.
     /// </summary>
     public static IReadOnlyList<InspectedHost> WithFinishedRestore(ClusterFacts facts)
     {
@@ -59,16 +61,16 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
-        // -AbandonUnfinished allows a new CA rotation while another is unfinished. This is the only way to recover if the staging folder of
-        // the unfinished rotation is lost. It is never automatic, because the folder may only seem lost due to a mistyped path, and an
-        // abandoned rotation can be neither finished nor undone.
+        // -AbandonUnfinished allows a new CA rotation while an earlier rotation is unfinished. This switch is the only way to recover if
+        // the earlier rotation's staging folder is lost. EtcdHa never abandons a rotation automatically, for two reasons: the path of the
+        // staging folder may merely have been mistyped, and an abandoned rotation can be neither finished nor undone.
         if (request.MayAbandonRotation)
         {
             return null;
         }
 
         // During an unfinished CA rotation, most commands are allowed if they use the staging folder in which the rotation was started.
-        // That folder always has the certificates that the hosts currently need.
+        // This is safe because the rotation keeps the certificates in that folder in step with the hosts.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
@@ -92,8 +94,9 @@ internal static class UnfinishedRule
             return Unfinished(facts, "upgrade", finish, "Update-EtcdCluster -Undo");
         }
 
-        // Refuse to remove or replace the last member that has the old etcd version, unless the operator specified -FinishUpgrade. Without
-        // that member, etcd raises the cluster version, and the unfinished upgrade can no longer be rolled back.
+        // During an unfinished upgrade, refuse to remove or replace the last member that still has the old etcd version, unless the
+        // operator specified -FinishUpgrade. Once that member is gone, etcd raises the cluster version, and the upgrade can no longer be
+        // rolled back.
         Version? desired = EtcdImage.VersionIn(EtcdImage.For(facts.Topology));
         bool keepsRollback = facts.Members.Any(h => !request.IsTarget(h.Member) && h.Version is { } version && version != desired);
         return keepsRollback || request.MayFinishUpgrade ? null
@@ -104,8 +107,9 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
     {
-        // Allow the commands below even after an interrupted membership change, because the operator needs them to finish or undo that
-        // change. Each of these commands checks for itself whether a change of a different member is unfinished.
+        // Allow adding, removing and repairing a member, and restoring the cluster, even after an interrupted membership change. The
+        // operator needs these operations to finish or undo the interrupted change. Each operation makes its own check for an unfinished
+        // change of another member.
         if (operation is AddMember or RemoveMember or RepairMember or Restore)
         {
             return null;

@@ -20,7 +20,9 @@ internal static class ExternalConfigWriter
     /// <summary>kubeadm's default path of the private key for the API server's etcd client certificate.</summary>
     public const string DefaultKeyFile = EtcdTopology.DefaultCertificatesDirectory + "/apiserver-etcd-client.key";
 
-    /// <summary>Validates the values and returns the document. No file is written.</summary>
+    /// <summary>
+    /// Validates the arguments and returns a kubeadm ClusterConfiguration that uses this cluster as external etcd. No file is written.
+    /// </summary>
     /// <param name="apiVersion">v1beta3 or v1beta4, or null for the newest version that the control plane's kubeadm supports.</param>
     /// <exception cref="EtcdTopologyException"><c>ExternalConfigApiVersionUnsupported</c>: the API version is older than v1beta3. Also
     /// <c>KubernetesVersion…</c>, <c>KubeadmApiVersion…</c> and <c>Path…</c>.</exception>

@@ -7,7 +7,10 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 /// <summary>Checks that the members' kubeadm files agree on every cluster-wide setting. An omitted value is equal to its default.</summary>
 internal static class KubeadmConfigConsistency
 {
-    /// <summary>Throws on the first setting that differs. The error names both files.</summary>
+    /// <summary>
+    /// Compares the cluster-wide settings in the members' kubeadm configuration files, and throws at the first setting that differs. The
+    /// error names the two files that disagree.
+    /// </summary>
     /// <param name="isVersionGiven">Whether the caller specified a Kubernetes version. If so, the versions in the files are not
     /// compared.</param>
     public static void Check(IReadOnlyList<KubeadmConfigFile> files, IReadOnlyList<KubeadmMember> members, bool isVersionGiven)

@@ -13,8 +13,9 @@ internal sealed record KubeadmConfigText(string Source, string Text);
 /// </summary>
 internal static partial class KubeadmConfigImport
 {
-    /// <summary>Reads the files of some or all members of a cluster, one file per member.</summary>
-    /// <param name="kubernetesVersion">Overrides the version in the files, unless null.</param>
+    /// <summary>Builds a topology from the kubeadm configuration files of some or all members of a cluster, one file per member.</summary>
+    /// <param name="kubernetesVersion">The Kubernetes version to use instead of the version in the files; null to use the files'
+    /// version.</param>
     /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: a file is malformed (with line and column). <c>KubeadmConfig…</c>: the
     /// files contradict each other or have settings that a topology cannot express. Also the errors of
     /// <see cref="TopologyRules.Validate"/>.</exception>

@@ -109,7 +109,8 @@ internal sealed class KubeadmConfigReader
         };
     }
 
-    // If several variables have the same name, kubeadm uses the last one.
+    // Reads the environment variables in the kubeadm configuration's extraEnvs field. If several variables have the same name, the last one
+    // is used, as in kubeadm.
     private IEnumerable<EtcdEnvironmentVariable> ExtraEnvs(YamlMapReader local)
     {
         foreach (IGrouping<string, EtcdEnvironmentVariable> variable in local

@@ -14,7 +14,10 @@ internal sealed record KubeadmDocuments
     /// <summary>The kinds of kubeadm configuration documents that kubeadm does not read when it sets up etcd.</summary>
     private static readonly string[] OtherKinds = ["JoinConfiguration", "ResetConfiguration", "UpgradeConfiguration", "ClusterStatus"];
 
-    /// <summary>The last kubeadm version that can convert each obsolete API version (kubeadm util/config/common.go).</summary>
+    /// <summary>
+    /// Maps each obsolete kubeadm API version to the last kubeadm release that can migrate a configuration file from it (kubeadm
+    /// util/config/common.go).
+    /// </summary>
     private static readonly Dictionary<string, string> LastReader = new(StringComparer.Ordinal)
     {
         ["v1alpha1"] = "v1.11",

@@ -37,7 +37,7 @@ internal sealed record KubeadmEtcdConfig
     /// <summary>The cluster-wide <c>imageRepository</c>. The value in <c>etcd.local</c> takes precedence.</summary>
     public string? ClusterImageRepository { get; init; }
 
-    /// <summary>The <c>imageRepository</c> in <c>etcd.local</c>.</summary>
+    /// <summary>The value of <c>etcd.local.imageRepository</c> in the kubeadm configuration: the repository of the etcd image.</summary>
     public string? ImageRepository { get; init; }
 
     public string? ImageTag { get; init; }
@@ -46,8 +46,9 @@ internal sealed record KubeadmEtcdConfig
     public IReadOnlyList<string> PeerCertSans { get; init; } = [];
 
     /// <summary>
-    /// The extra etcd arguments in their original order: as read from the kubeadm file, or as listed in the kubeadm HA etcd guide. For the
-    /// order in which kubeadm applies them, see <see cref="ConvertedExtraArgs"/>.
+    /// The extra etcd arguments in their original order. Arguments read from a kubeadm configuration file have the order of that file.
+    /// Arguments generated from a topology have the order of the kubeadm HA etcd guide. <see cref="ConvertedExtraArgs"/> has the order in
+    /// which kubeadm applies the arguments.
     /// </summary>
     public IReadOnlyList<EtcdNameValue> ExtraArgs { get; init; } = [];
 
@@ -57,8 +58,8 @@ internal sealed record KubeadmEtcdConfig
     public TimeSpan? HealthCheckTimeout { get; init; }
 
     /// <summary>
-    /// The extra arguments after kubeadm's conversion. The map in v1beta1 to v1beta3 becomes a list sorted by name (kubeadm
-    /// apis/kubeadm/v1beta3/conversion.go). The list in v1beta4 is unchanged and keeps its duplicates.
+    /// The extra etcd arguments in the order in which kubeadm applies them. In the API versions v1beta1 to v1beta3, kubeadm sorts the
+    /// arguments by name (kubeadm apis/kubeadm/v1beta3/conversion.go). In v1beta4, kubeadm keeps their order and keeps duplicates.
     /// </summary>
     public IReadOnlyList<EtcdNameValue> ConvertedExtraArgs =>
         HasLists ? ExtraArgs : [.. ExtraArgs.OrderBy(a => a.Name, StringComparer.Ordinal)];

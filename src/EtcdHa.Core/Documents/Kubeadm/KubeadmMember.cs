@@ -3,7 +3,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Documents.Kubeadm;
 
-/// <summary>The member that a kubeadm configuration file describes, with the etcd arguments that map to topology fields.</summary>
+/// <summary>
+/// The settings of one etcd member, read from a kubeadm configuration file. The member's name, URLs and ports are derived from the file, so
+/// that they can be stored in a topology.
+/// </summary>
 internal sealed class KubeadmMember
 {
     /// <summary>The names of the etcd arguments whose values EtcdHa generates from the topology.</summary>
@@ -49,10 +52,16 @@ internal sealed class KubeadmMember
 
     public string Source => _file.Source;
 
-    /// <summary>The node name or, if that is not set, etcd's <c>name</c> argument.</summary>
+    /// <summary>
+    /// The member's name. This is the node name in the kubeadm configuration file. If the file has no node name, this is the value of
+    /// etcd's <c>name</c> argument.
+    /// </summary>
     public string Name { get; }
 
-    /// <summary>The members in <c>initial-cluster</c>, in order. Only this member if the file has no <c>initial-cluster</c>.</summary>
+    /// <summary>
+    /// The members that etcd's <c>initial-cluster</c> argument lists, in order. If the kubeadm configuration file lacks that argument, the
+    /// list contains only this member.
+    /// </summary>
     public IReadOnlyList<(string Name, MemberUrl Url)> Cluster { get; }
 
     /// <summary>The member's peer URL, which contains its IP address or its DNS name.</summary>
@@ -65,12 +74,18 @@ internal sealed class KubeadmMember
         : MemberUrl.Parse(urls) is { Scheme: "https" } url && url.Host == Url.Host ? url.Port
         : throw Unrepresentable("advertise-client-urls", urls, $"one https URL of {Url.Host}");
 
-    /// <summary>The port of the metrics listener on loopback, or null if the file configures a different kind of listener.</summary>
+    /// <summary>
+    /// The port on which etcd serves metrics on the loopback address. Null if the kubeadm configuration file sets
+    /// <c>listen-metrics-urls</c> to anything but such a loopback URL.
+    /// </summary>
     public int? Metrics { get; }
 
     public string? Token => Argument(MemberArguments.InitialClusterToken);
 
-    /// <summary>The member's extra etcd arguments, except those that are represented by a topology field.</summary>
+    /// <summary>
+    /// The member's extra etcd arguments from the kubeadm configuration file. Arguments that EtcdHa generates from the topology, such as
+    /// <c>name</c> and the URLs, are left out.
+    /// </summary>
     public IReadOnlyList<EtcdNameValue> OwnArguments =>
         [.. _file.Config.ExtraArgs.Where(
             a => !GeneratedArguments.Contains(a.Name) && !(a.Name == EtcdFlags.ListenMetricsUrls && Metrics is not null))];
@@ -81,8 +96,8 @@ internal sealed class KubeadmMember
     public IReadOnlyList<string> PeerSans => OtherSans(_file.Config.PeerCertSans);
 
     /// <summary>
-    /// Checks whether an etcd argument contains a URL with this member's address or DNS name. Such an argument cannot be shared with other
-    /// members.
+    /// Checks whether an etcd argument contains a URL with this member's IP address or DNS name. Such an argument is specific to this
+    /// member, so it cannot become a cluster-wide argument in the topology.
     /// </summary>
     public bool IsNamedIn(EtcdNameValue argument)
         => argument.Value.Split(',').Any(url => MemberUrl.Parse(url.Trim())?.Host is { } host && (host == Address || host == Url.Host));
@@ -111,8 +126,9 @@ internal sealed class KubeadmMember
         }
     }
 
-    // Returns a warning if an etcd argument has a harmless value that differs from the value that EtcdHa generates; otherwise null. Such
-    // values are common in clusters that were built or expanded manually.
+    // Compares the value of an etcd argument in a kubeadm configuration file with the value that EtcdHa generates. Returns a warning if the
+    // difference is known to be harmless; otherwise returns null. Harmless differences are common in clusters that were built or expanded
+    // manually.
     private static string? HarmlessDifferenceWarning(string name, string[] values, string expected) => name switch
     {
         "initial-cluster-state" when values is ["existing"] => "is 'existing'. etcd uses this setting only on a member's first start.",

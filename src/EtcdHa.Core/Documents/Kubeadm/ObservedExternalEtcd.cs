@@ -9,7 +9,8 @@ internal sealed record ObservedExternalEtcd(IReadOnlyList<string> Endpoints)
     // The fields that list etcd endpoints. kubeadm 1.35 added httpEndpoints, which by default has the same values as endpoints.
     private static readonly string[] Lists = ["endpoints", "httpEndpoints"];
 
-    /// <param name="source">The name that error messages use for the origin of the text.</param>
+    /// <summary>Parses the external etcd endpoints from the text of a kubeadm ClusterConfiguration.</summary>
+    /// <param name="source">Where the text came from, such as a file path. Used in error messages.</param>
     /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>, <c>KubeadmConfig…</c>: the text is not a kubeadm
     /// configuration.</exception>
     public static ObservedExternalEtcd Read(string text, string source)

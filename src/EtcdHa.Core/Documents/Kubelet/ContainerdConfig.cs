@@ -3,12 +3,13 @@ using Tomlyn.Model;
 
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>The containerd settings for the CRI plugin, which the kubelet connects to.</summary>
+/// <summary>The settings of containerd's CRI plugin. The kubelet uses containerd through this plugin.</summary>
 /// <param name="Version">The version of the configuration format, 1 to 3.</param>
 /// <param name="IsDisabled">Whether the CRI plugin, or a plugin that it needs, is disabled.</param>
 /// <param name="RuntimeType">The type of the default runtime, or null if not set.</param>
 /// <param name="SystemdCgroup">The SystemdCgroup option of the default runtime, or null if not set.</param>
-/// <param name="PluginSystemdCgroup">The plugin's own <c>systemd_cgroup</c> flag, which only the v1 runtime type supports.</param>
+/// <param name="PluginSystemdCgroup">The CRI plugin's own <c>systemd_cgroup</c> setting. Only containerd's v1 runtime type supports this
+/// setting.</param>
 /// <param name="SandboxImage">The pod sandbox (pause) image, or null if not set.</param>
 internal sealed record ContainerdConfig(
     long Version, bool IsDisabled, string? RuntimeType, bool? SystemdCgroup, bool PluginSystemdCgroup, string? SandboxImage)
@@ -17,7 +18,10 @@ internal sealed record ContainerdConfig(
     private const string CriRuntime = "io.containerd.cri.v1.runtime";
     private const string CriImages = "io.containerd.cri.v1.images";
 
-    /// <summary>The registry setting <c>config_path</c>: directories separated by colons. Null if it is not set.</summary>
+    /// <summary>
+    /// containerd's <c>registry.config_path</c> setting: the directories with per-registry configuration, separated by colons. Null if the
+    /// setting is absent.
+    /// </summary>
     public string? RegistryConfigPath { get; init; }
 
     /// <summary>
@@ -35,8 +39,8 @@ internal sealed record ContainerdConfig(
 
         long version = Find(config, "version") as long? ?? 1;
 
-        // The name of the CRI plugin depends on the version of containerd's configuration format. Look only under that name, because
-        // containerd ignores settings under the other names.
+        // The CRI plugin has a different name in each version of containerd's configuration format. Read the plugin's settings only under
+        // the name for this file's version, because containerd ignores settings under the names of other versions.
         object? plugin = Find(config, "plugins", version switch { 1 => "cri", 2 => Cri, _ => CriRuntime });
         string name = Find(plugin, "containerd", "default_runtime_name") as string ?? "runc";
         object? runtime = Find(plugin, "containerd", "runtimes", name);

@@ -9,7 +9,8 @@ namespace EtcdHa.Core.Documents.Kubelet;
 internal static partial class KubeletFiles
 {
     /// <summary>
-    /// Returns the systemd drop-in. The empty <c>ExecStart=</c> clears the command line set by kubeadm's drop-in, which sorts earlier.
+    /// Returns the text of EtcdHa's systemd drop-in for the kubelet. systemd reads kubeadm's drop-in first, so the text has an empty
+    /// <c>ExecStart=</c> line that clears kubeadm's kubelet command line.
     /// </summary>
     public static string DropIn(KubeletOptions options, KubeletSettings settings)
         => $"""
@@ -32,7 +33,10 @@ internal static partial class KubeletFiles
 
     public static string Configuration(KubeletOptions options, KubeletSettings settings) => KubeletConfiguration.Write(options, settings);
 
-    /// <summary>Returns the settings in an existing file that the generated files do not have.</summary>
+    /// <summary>
+    /// Returns the kubelet settings that would be lost if EtcdHa replaced an existing kubelet drop-in or configuration file with its
+    /// generated files.
+    /// </summary>
     /// <param name="old">The text of an existing drop-in or KubeletConfiguration.</param>
     /// <returns>The names of flags, directives and fields. Values are never returned, because they may be secrets.</returns>
     public static IEnumerable<string> DroppedSettings(string old, KubeletOptions options, KubeletSettings settings)
@@ -57,8 +61,8 @@ internal static partial class KubeletFiles
             yield return "--allow-privileged=true";
         }
 
-        // The kubeadm HA etcd guide for Kubernetes 1.13 omits --cgroup-driver. So for the 1.13 configuration format, add the flag only if
-        // the cgroup driver is not the kubelet's default, cgroupfs.
+        // When generating the kubelet drop-in in the style of Kubernetes 1.13, omit --cgroup-driver, as the kubeadm HA etcd guide for 1.13
+        // does. But add the flag if the cgroup driver differs from the kubelet's default, cgroupfs.
         if (!isFirst || settings.CgroupDriver != "cgroupfs")
         {
             yield return "--cgroup-driver=" + settings.CgroupDriver;
@@ -86,7 +90,8 @@ internal static partial class KubeletFiles
             : escaped;
     }
 
-    // Matches --flag, Directive= and field: names, except in comment lines.
+    // Matches the name of a kubelet setting: a command-line flag (--flag), a systemd directive (Directive=) or a YAML field (field:). Names
+    // in comment lines do not match.
     [GeneratedRegex(
         @"(?<=^(?![ \t]*[#;]).*[\s""'=])--[a-z][a-z0-9-]*|^[A-Z][A-Za-z]*(?=[ \t]*=)|^[a-z][A-Za-z0-9]*(?=[ \t]*:(\s|\z))",
         RegexOptions.CultureInvariant | RegexOptions.Multiline)]

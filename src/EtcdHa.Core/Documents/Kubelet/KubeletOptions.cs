@@ -23,10 +23,10 @@ internal sealed record KubeletOptions(
 {
     public const string DefaultConfigPath = "/etc/kubernetes/kubelet-etcd.yaml";
 
-    /// <summary>The path of the KubeletConfiguration in the kubeadm HA etcd guide.</summary>
+    /// <summary>The path of the KubeletConfiguration file, as given in the kubeadm HA etcd guide.</summary>
     public const string GuideConfigPath = "/etc/systemd/system/kubelet.service.d/kubelet.conf";
 
-    /// <summary>The path of the drop-in in the kubeadm HA etcd guide.</summary>
+    /// <summary>The path of the kubelet's systemd drop-in file, as given in the kubeadm HA etcd guide.</summary>
     public const string DefaultDropInPath = "/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf";
 
     /// <summary>Returns the options for a member's host. Member settings override topology settings, which override the defaults.</summary>

@@ -11,7 +11,9 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
     /// <summary>The kubelet version that removed <c>--allow-privileged</c>.</summary>
     public static KubeletRelease WithoutAllowPrivileged { get; } = new(1, 15);
 
-    /// <summary>The first Kubernetes version for which the kubeadm HA etcd guide sets the kubelet's container runtime endpoint.</summary>
+    /// <summary>
+    /// From this Kubernetes version on, the kubeadm HA etcd guide tells users to set the kubelet's container runtime endpoint.
+    /// </summary>
     public static KubeletRelease GuideWithEndpoint { get; } = new(1, 23);
 
     /// <summary>The kubelet version that removed dockershim. From this version on, Docker needs cri-dockerd.</summary>
@@ -28,8 +30,8 @@ internal readonly partial record struct KubeletRelease(int Major, int Minor) : I
     /// <summary>The first version in which the kubelet exits on a cgroup v1 host, unless <c>failCgroupV1</c> is false.</summary>
     public static KubeletRelease WithoutCgroupV1 { get; } = new(1, 35);
 
-    /// <summary>Parses a version such as <c>v1.33.13</c>. A vendor suffix, as in <c>v1.27.3-gke.100</c>, is ignored.</summary>
-    /// <returns>The minor version, or null if the text does not start with a version.</returns>
+    /// <summary>Parses a Kubernetes version such as <c>v1.33.13</c>. A vendor suffix, as in <c>v1.27.3-gke.100</c>, is ignored.</summary>
+    /// <returns>The Kubernetes major and minor version, such as 1.33; null if the text does not start with a version.</returns>
     public static KubeletRelease? Read(string? text)
     {
         Match match = Form().Match(text ?? "");

@@ -86,8 +86,9 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    // Returns the host's container runtimes that the kubelet could use. Up to Kubernetes 1.23, containerd is left out if Docker is present,
-    // as in kubeadm, because Docker runs its own containerd. If cri-dockerd is installed, the result has cri-dockerd instead of Docker.
+    // Returns the host's container runtimes that the kubelet could use. Up to Kubernetes 1.23, a host with Docker has two special rules.
+    // First, containerd is omitted, as in kubeadm, because it belongs to Docker. Second, cri-dockerd replaces Docker in the result if
+    // cri-dockerd is installed.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;
@@ -151,7 +152,8 @@ internal static class KubeletSettingsResolver
             : runtime.Endpoint);
     }
 
-    // The kubelet cannot start pods if its cgroup driver differs from the runtime's.
+    // Validates the cgroup driver that was requested for the kubelet. The kubelet cannot start pods if its cgroup driver differs from the
+    // container runtime's cgroup driver.
     private static string ValidateCgroupDriver(
         string host, string given, KubeletRelease? release, ObservedRuntime? runtime, List<string> warnings)
     {

@@ -12,7 +12,10 @@ internal sealed record ObservedRuntime(
     /// <summary>Whether the runtime reports its cgroup driver to the kubelet through the CRI (containerd 2.0 and later).</summary>
     public bool ReportsDriver => Runtime == EtcdContainerRuntime.Containerd && Version?.Major >= 2;
 
-    /// <summary>Whether the CRI plugin fails to load because <c>systemd_cgroup</c> is set (containerd/containerd#4574).</summary>
+    /// <summary>
+    /// Whether containerd's CRI plugin fails to load because containerd's configuration sets <c>systemd_cgroup</c>
+    /// (containerd/containerd#4574).
+    /// </summary>
     public bool HasUnsupportedCgroupFlag { get; init; }
 
     /// <summary>The pod sandbox (<c>pause</c>) image, or null if it is unknown.</summary>
@@ -24,7 +27,9 @@ internal sealed record ObservedRuntime(
     /// <inheritdoc cref="ContainerdConfig.InlineMirrors"/>
     public string? InlineMirrors { get; init; }
 
-    /// <summary>The name and location of the setting that selects the sandbox image.</summary>
+    /// <summary>
+    /// The name of the container runtime setting that selects the pod sandbox (pause) image, and where to find that setting.
+    /// </summary>
     public string SandboxSetting => Runtime switch
     {
         EtcdContainerRuntime.Containerd when Version?.Major >= 2 => "pinned_images.sandbox in /etc/containerd/config.toml",

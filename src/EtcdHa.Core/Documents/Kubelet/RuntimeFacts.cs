@@ -10,8 +10,8 @@ internal static partial class RuntimeFacts
     private static readonly Version WithNewRuntimes = new(1, 3);
     private static readonly Version Second = new(2, 0);
 
-    /// <summary>Returns the runtimes whose sockets exist, in the order that the host reported them.</summary>
-    /// <param name="facts">Lines in the format <c>name|value</c>. Other lines are ignored.</param>
+    /// <summary>Returns the container runtimes whose sockets exist on a host, in the order in which the host reported them.</summary>
+    /// <param name="facts">The host's output, as lines in the format <c>name|value</c>. Lines in any other format are ignored.</param>
     public static IReadOnlyList<ObservedRuntime> Read(string facts)
     {
         ILookup<string, string> values = facts.Split('\n')
@@ -49,8 +49,9 @@ internal static partial class RuntimeFacts
             return new(EtcdContainerRuntime.Containerd, socket, null, version);
         }
 
-        // The systemd_cgroup setting of containerd's CRI plugin works only with the v1 runtime type, which was the default before
-        // containerd 1.3. With any other runtime type, the setting prevents the CRI plugin from loading. containerd 2 ignores the setting.
+        // The systemd_cgroup setting of containerd's CRI plugin works only with the runtime type io.containerd.runtime.v1.linux, which was
+        // the default before containerd 1.3. With any other runtime type, systemd_cgroup prevents the CRI plugin from loading. containerd 2
+        // ignores systemd_cgroup.
         bool hasFlag = config.PluginSystemdCgroup && !(version >= Second);
         bool isFirstType = config.RuntimeType is { } type
             ? type == "io.containerd.runtime.v1.linux"
@@ -69,7 +70,8 @@ internal static partial class RuntimeFacts
         };
     }
 
-    // The last value wins. CRI-O reads crio.conf first, then the files in crio.conf.d sorted by name.
+    // Returns the value of a CRI-O setting. If several configuration files set it, the last one wins. CRI-O reads crio.conf first, and then
+    // the files in crio.conf.d sorted by name.
     private static string? CrioSetting(string name, ILookup<string, string> values)
         => values["crio-config"].Select(l => CrioLine().Match(l)).LastOrDefault(m => m.Groups[1].Value == name)?.Groups[2].Value;
 

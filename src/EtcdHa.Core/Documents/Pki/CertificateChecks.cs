@@ -5,13 +5,12 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Validates certificates more strictly than kubeadm does. kubeadm reuses a certificate without checking its key and SANs, and reuses a CA
-/// certificate without checking that it is a CA.
+/// Validates certificates more strictly than kubeadm does. kubeadm reuses an existing leaf certificate without checking its key and SANs.
+/// It also reuses an existing CA file without checking that the file holds a CA certificate.
 /// </summary>
 /// <remarks>
-/// The comment on each leaf and CA check names the function in Go's crypto/x509 (1.24) that makes etcd reject the same problem, or says
-/// that only EtcdHa checks it. Path length is not checked: the CA signs leaf certificates directly, and Go's <c>isValid</c> counts only
-/// intermediates.
+/// Most checks mirror what etcd enforces through Go's crypto/x509 package (Go 1.24), and their comments name the Go function. A CA's path
+/// length constraint is not checked, because it limits only intermediate CAs, and the etcd CA signs leaf certificates directly.
 /// </remarks>
 internal static class CertificateChecks
 {
@@ -35,37 +34,43 @@ internal static class CertificateChecks
 
         string?[] findings =
         [
-            // etcd also rejects a certificate that has expired or is not yet valid (Go: isValid).
+            // Check the validity period, because etcd rejects a certificate that has expired or is not yet valid (isValid in Go's
+            // crypto/x509).
             ValidityProblem(certificate, now),
             // A leaf certificate must not be a CA. This rule is EtcdHa's own; etcd does not enforce it.
             certificate.Extensions.IsCa ? "the certificate is a CA, not a leaf certificate" : null,
-            // etcd also requires a valid signature from the CA (Go: CheckSignatureFrom, checkSignature, checkNameConstraints).
+            // Check that the CA signed the certificate, because etcd rejects it otherwise (CheckSignatureFrom, checkSignature and
+            // checkNameConstraints in Go's crypto/x509).
             WhyNotSignedBy(certificate, caPem),
-            // etcd also rejects a private key that does not match the certificate (Go: X509KeyPair in crypto/tls).
+            // Check that the private key matches the certificate, because etcd rejects a mismatch (X509KeyPair in Go's crypto/tls).
             WrongKey(certificate, key),
-            // etcd also rejects keys on unsupported elliptic curves (Go: parsePublicKey). The other key algorithm rules are EtcdHa's own.
+            // Check the certificate's key algorithm. EtcdHa is stricter than etcd here: etcd rejects only keys on unsupported elliptic
+            // curves (parsePublicKey in Go's crypto/x509).
             WrongAlgorithm(certificate, expected),
-            // etcd also rejects a certificate with an unknown critical extension (Go: processExtensions, isValid).
+            // Check for unknown critical extensions, because etcd rejects a certificate that has one (processExtensions and isValid in Go's
+            // crypto/x509).
             UnsupportedExtensionProblem(certificate.Extensions),
             // The certificate must have the expected common name. This rule is EtcdHa's own; etcd does not enforce it.
             certificate.CommonName == profile.CommonName ? null : $"common name is '{certificate.CommonName}', not '{profile.CommonName}'",
-            // etcd also checks the SANs (Go: VerifyHostname) and the extended key usage (Go: checkChainForKeyUsage).
+            // Check that the certificate has the required SANs and extended key usages, because etcd verifies both (VerifyHostname and
+            // checkChainForKeyUsage in Go's crypto/x509).
             .. ProfileComparison.Differences(certificate.Extensions, profile, isStrict: false),
         ];
         return [.. findings.OfType<string>()];
     }
 
     /// <summary>
-    /// Describes the extra SANs and usages in a valid leaf certificate. External signers often add their own, and etcd accepts them.
+    /// Describes the SANs and key usages that a valid leaf certificate has in addition to the required ones. External CAs often add such
+    /// entries, and etcd accepts them.
     /// </summary>
     public static IEnumerable<string> ExtraSansAndUsages(string certificatePem, CertificateProfile profile)
         => CertificateDocument.TryRead(certificatePem, out _) is { } certificate
             ? ProfileComparison.Differences(certificate.Extensions, profile, isStrict: true) : [];
 
     /// <summary>
-    /// Returns a description of each problem with a certificate request. The list is empty if the request is valid. Unlike
-    /// <see cref="CheckLeaf"/>, this method requires the exact subject, SANs and usages of the profile, because a CA would sign a wrong
-    /// request too.
+    /// Returns a description of each problem with a certificate signing request. The list is empty if the request is valid. The subject,
+    /// SANs and key usages must be exactly the expected ones, because a CA would sign the request even if they were wrong.
+    /// <see cref="CheckLeaf"/>, in contrast, tolerates extra entries in a signed certificate.
     /// </summary>
     public static IReadOnlyList<string> CheckRequest(string requestPem, CertificateKey key, CertificateProfile profile)
     {
@@ -104,18 +109,23 @@ internal static class CertificateChecks
             || (uses.Contains(Oids.ServerAuth) && uses.Contains(Oids.ClientAuth));
         CertificateFinding?[] findings =
         [
-            // Go's CheckSignatureFrom rejects a signer that is not a CA or may not sign certificates (ConstraintViolationError).
+            // Check that the certificate is a CA and may sign certificates. Otherwise, etcd rejects the certificates that it signed
+            // (CheckSignatureFrom in Go's crypto/x509).
             !extensions.IsCa ? new(EtcdError.CertificateNotCa, "the certificate is not a certificate authority")
                 : extensions.KeyUsages?.HasFlag(X509KeyUsageFlags.KeyCertSign) == false
                     ? new(EtcdError.CertificateNotCa, "the key usage does not allow signing certificates")
                 : null,
-            // etcd also rejects a CA whose extended key usage forbids server or client authentication (Go: checkChainForKeyUsage).
+            // Check that the CA's extended key usage allows server and client authentication, because etcd requires both
+            // (checkChainForKeyUsage in Go's crypto/x509).
             allowsUse ? null : new(EtcdError.CertificateNotCa, "the extended key usage does not allow serverAuth and clientAuth"),
-            // etcd also rejects a CA with an unknown critical extension (Go: processExtensions, isValid).
+            // Check for unknown critical extensions, because etcd rejects a CA that has one (processExtensions and isValid in Go's
+            // crypto/x509).
             UnsupportedExtensionProblem(extensions) is { } unknown ? new(EtcdError.CertificateNotCa, unknown) : null,
-            // etcd's tlsutil.NewCertPool parses every certificate in the CA file with Go's ParseCertificate.
+            // Check that every certificate in the CA file can be parsed, because etcd parses all of them when it loads the file
+            // (tlsutil.NewCertPool).
             .. CertificateDocument.ReadAll(certificatePem).Select(BundleEntryProblem),
-            // etcd also rejects keys on unsupported elliptic curves (Go: parsePublicKey). The other key algorithm rules are EtcdHa's own.
+            // Reject a CA with an unsupported or weak key. EtcdHa is stricter than etcd here: etcd rejects only keys on unsupported
+            // elliptic curves (parsePublicKey in Go's crypto/x509).
             certificate.HasUnsupportedKey || certificate.IsWeak
                 ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,
@@ -124,7 +134,7 @@ internal static class CertificateChecks
                 : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
                 : certificate.HasUnsupportedKey || certificate.BelongsTo(key.PublicKeyInfo) ? null
                 : new(EtcdError.CertificateKeyMismatch, "the key belongs to another certificate"),
-            // etcd also rejects a CA that has expired or is not yet valid (Go: isValid).
+            // Check the validity period, because etcd rejects a CA that has expired or is not yet valid (isValid in Go's crypto/x509).
             ValidityProblem(certificate, now) is { } time
                 ? new(now > certificate.NotAfter ? EtcdError.CertificateExpired : EtcdError.CertificateNotYetValid, time)
                 : null,
@@ -152,7 +162,8 @@ internal static class CertificateChecks
         => time.ToUniversalTime().ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// Returns a message if the CA's name constraints forbid a SAN in these certificate profiles. Returns null if all SANs are allowed.
+    /// Returns an error message if the CA's name constraints forbid a SAN that the given certificates need. Returns null if all SANs are
+    /// allowed.
     /// </summary>
     public static string? NameConstraintViolation(string caPem, IEnumerable<CertificateProfile> profiles)
         => CertificateDocument.TryRead(caPem, out _) is { } ca

@@ -10,7 +10,8 @@ internal sealed class CertificateDocument
 {
     private const int MaxCacheEntries = 64;
 
-    // Cache keyed by SHA-256. OpenSSL 3 needs 1 ms to parse a certificate, and the CA is read for every leaf that is issued or checked.
+    // Caches parsed certificates by their SHA-256 hash. Parsing a certificate takes 1 ms with OpenSSL 3, and the CA certificate is needed
+    // again for every leaf certificate that is issued or checked.
     private static readonly ConcurrentDictionary<string, CertificateDocument?> Cache = new(StringComparer.Ordinal);
 
     private readonly byte[] _signedPart;
@@ -43,16 +44,16 @@ internal sealed class CertificateDocument
         Extensions = ExtensionValues.Of(certificate.Extensions);
     }
 
-    /// <summary>SHA-256 of the DER in lower-case hex.</summary>
+    /// <summary>The SHA-256 hash of the DER-encoded certificate, in lower-case hex.</summary>
     public string Sha256 { get; }
 
-    /// <summary>The DER-encoded subject.</summary>
+    /// <summary>The certificate's subject name in DER encoding.</summary>
     public byte[] SubjectName { get; }
 
     public string Subject { get; }
     public string? CommonName { get; }
 
-    /// <summary>The DER-encoded issuer.</summary>
+    /// <summary>The certificate's issuer name in DER encoding.</summary>
     public byte[] IssuerName { get; }
 
     public string Issuer { get; }
@@ -65,10 +66,16 @@ internal sealed class CertificateDocument
 
     public string KeyAlgorithmName { get; }
 
-    /// <summary>The key's curve if Go does not support it and therefore cannot parse the certificate. Otherwise null.</summary>
+    /// <summary>
+    /// The elliptic curve of the certificate's key, if Go does not support that curve; otherwise null. Go programs such as etcd cannot
+    /// parse a certificate with an unsupported curve.
+    /// </summary>
     public string? UnknownCurve { get; }
 
-    /// <summary>Whether kubeadm and etcd cannot use the key, because it is neither RSA nor ECDSA on a curve that Go supports.</summary>
+    /// <summary>
+    /// Whether the certificate has a key type that kubeadm and etcd cannot use. They can use only RSA keys, and ECDSA keys on a curve that
+    /// Go supports.
+    /// </summary>
     public bool HasUnsupportedKey => _publicKeyInfo is null;
 
     /// <summary>Whether the key is an RSA key shorter than 2048 bits.</summary>
@@ -87,8 +94,8 @@ internal sealed class CertificateDocument
         return all.Count == 0 ? null : all[0];
     }
 
-    // Returns text such as " (found PRIVATE KEY)" for the error message about PEM text without a certificate. The text names the type of
-    // the first PEM block, such as a request, a key, or OpenSSL's TRUSTED CERTIFICATE.
+    // Returns a suffix for the error message that a PEM text contains no certificate. The suffix names the type of the first PEM block that
+    // was found instead, as in " (found PRIVATE KEY)". It is empty if there is no PEM block.
     private static string FoundBlockSuffix(ReadOnlySpan<char> pem)
         => PemEncoding.TryFind(pem, out PemFields block) ? $" (found {pem[block.Label]})" : "";
 
@@ -109,7 +116,8 @@ internal sealed class CertificateDocument
     {
         try
         {
-            // X509Certificate2 also accepts PKCS#12 and PKCS#7 containers. Reject them: their first element is not a sequence.
+            // Reject PKCS#12 and PKCS#7 containers, which X509Certificate2 would accept as certificates. In a real certificate, the first
+            // ASN.1 element is a sequence. In these containers, it is not.
             if (!new AsnReader(der, AsnEncodingRules.DER).ReadSequence().PeekTag().HasSameClassAndValue(Asn1Tag.Sequence))
             {
                 return null;
@@ -182,7 +190,7 @@ internal sealed class CertificateDocument
         }
         catch (CryptographicException)
         {
-            // The platform does not support the key's curve.
+            // The operating system does not support the elliptic curve of the certificate's key.
             return null;
         }
     }

@@ -4,14 +4,16 @@ using System.Security.Cryptography;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Creates certificates that differ from kubeadm's only in the random parts: key, serial number and signature. NotBefore follows the rules
-/// of the kubeadm version. NotAfter is the specified time plus the validity period. Both are truncated to whole seconds. Keys and serial
-/// numbers come from the operating system's cryptographic random source.
+/// Creates certificates that are identical to kubeadm's except for the random parts: key, serial number and signature. NotBefore is set as
+/// the selected kubeadm version sets it. NotAfter is the time of issue plus the validity period. Both times are truncated to whole seconds.
+/// Keys and serial numbers come from the operating system's cryptographic random source.
 /// </summary>
 internal static class CertificateFactory
 {
+    /// <summary>Creates a CA certificate and its private key.</summary>
     /// <param name="validity">The time from <paramref name="now"/> until the CA expires. kubeadm's default is 87600 h.</param>
-    /// <param name="rules">The rules of the kubeadm version, or null for the newest version.</param>
+    /// <param name="rules">The certificate rules of the kubeadm version to imitate, or null for those of the newest kubeadm
+    /// version.</param>
     /// <param name="newKey">Supplies the CA's key. If null, a new key is generated.</param>
     public static PemWithKey CreateCa(
         EtcdKeyAlgorithm algorithm, DateTimeOffset now, TimeSpan validity, KubeadmCertificateRules? rules = null,

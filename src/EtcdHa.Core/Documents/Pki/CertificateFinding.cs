@@ -1,5 +1,5 @@
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>A problem that was found in a certificate.</summary>
-/// <param name="ErrorId">The ID of the error that reports the problem. The ID is a key in <c>Errors.resx</c>.</param>
+/// <param name="ErrorId">The error ID under which the problem is reported. <c>Errors.resx</c> has the message for this ID.</param>
 internal sealed record CertificateFinding(EtcdError ErrorId, string Text);

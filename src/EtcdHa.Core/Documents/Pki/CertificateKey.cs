@@ -13,8 +13,8 @@ internal sealed class CertificateKey
     }
 
     /// <summary>
-    /// A placeholder for a private key that was not read. With this value, <see cref="CertificateChecks.CheckLeaf"/> does not check that
-    /// the key matches the certificate.
+    /// A placeholder for a private key that was not read. When <see cref="CertificateChecks.CheckLeaf"/> receives this placeholder, it
+    /// skips checking that the key matches the certificate.
     /// </summary>
     public static CertificateKey NotInspected { get; } = new(null, null);
 
@@ -24,7 +24,10 @@ internal sealed class CertificateKey
     /// <summary>The reason why the key cannot be read, or null if the key is readable.</summary>
     public string? Problem { get; }
 
-    /// <summary>Reads a private key file's bytes: the first PEM block of PKCS#1, SEC1 or PKCS#8, RSA or ECDSA, not encrypted.</summary>
+    /// <summary>
+    /// Reads a private key from the first PEM block of a key file. The key must be an unencrypted RSA or ECDSA key in PKCS#1, SEC1 or
+    /// PKCS#8 format.
+    /// </summary>
     public static CertificateKey FromPem(ReadOnlySpan<byte> keyPem)
     {
         using PrivateKey? key = PrivateKey.TryRead(keyPem, out string? problem);

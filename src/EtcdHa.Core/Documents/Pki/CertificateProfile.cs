@@ -27,7 +27,10 @@ internal sealed record CertificateProfile(
         .. IPAddresses.Select(address => new AlternativeName(AlternativeName.IP, address.ToString())),
     ];
 
-    /// <summary>The extended key usages by name, <c>serverAuth</c> before <c>clientAuth</c>.</summary>
+    /// <summary>
+    /// The names of the certificate's extended key usages. If the certificate has both <c>serverAuth</c> and <c>clientAuth</c>, they are
+    /// listed in that order.
+    /// </summary>
     public IReadOnlyList<string> ExtendedKeyUsages
         => [.. ServerAuth ? ["serverAuth"] : Array.Empty<string>(), .. ClientAuth ? ["clientAuth"] : Array.Empty<string>()];
 

@@ -3,8 +3,9 @@ using System.Formats.Asn1;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Writes a certificate in DER. Apart from the random parts, the bytes are identical to what Go's crypto/x509 produces from kubeadm's
-/// template. .NET's CertificateRequest encodes differently (for example, names as UTF8String), so this class writes the structure itself.
+/// Writes a certificate in DER encoding. Except for random values such as the key, the bytes are identical to a certificate that kubeadm
+/// creates with Go's crypto/x509. This class does not use .NET's CertificateRequest, because that class encodes some fields differently;
+/// for example, it writes names as UTF8String.
 /// </summary>
 internal sealed class CertificateWriter
 {
@@ -12,15 +13,15 @@ internal sealed class CertificateWriter
     public required bool IsCa { get; init; }
 
     /// <summary>
-    /// The certificate's serial number. It is normally positive. It is 0 for a CA that is created for a version before 1.28, because
-    /// kubeadm used 0 then.
+    /// The certificate's serial number, which is normally positive. A CA certificate for a Kubernetes version before 1.28 gets the serial
+    /// number 0, as it does from kubeadm in those versions.
     /// </summary>
     public required long SerialNumber { get; init; }
 
     public required DateTimeOffset NotBefore { get; init; }
     public required DateTimeOffset NotAfter { get; init; }
 
-    /// <summary>SubjectPublicKeyInfo of the certificate's own key.</summary>
+    /// <summary>The public key that the certificate certifies, encoded as a SubjectPublicKeyInfo structure.</summary>
     public required byte[] PublicKeyInfo { get; init; }
 
     public required bool HasBasicConstraints { get; init; }
@@ -36,7 +37,7 @@ internal sealed class CertificateWriter
     /// </summary>
     public byte[]? AuthorityKeyIdentifier { get; init; }
 
-    /// <summary>Returns the signed certificate in DER.</summary>
+    /// <summary>Signs the certificate and returns it in DER encoding.</summary>
     public byte[] Write(PrivateKey signer) => signer.WriteSigned(SignedPart(signer));
 
     private byte[] SignedPart(PrivateKey signer)
@@ -71,7 +72,8 @@ internal sealed class CertificateWriter
         return writer.Encode();
     }
 
-    // The extensions are in the same order as in Go: key usage, extended key usage, basic constraints, key identifiers, SANs.
+    // Writes the certificate's extensions in the same order as Go's crypto/x509: key usage, extended key usage, basic constraints, key
+    // identifiers, SANs.
     private void WriteExtensions(AsnWriter writer, byte[] subject)
     {
         CertificateExtensions.WriteKeyUsage(writer, IsCa);
@@ -86,7 +88,8 @@ internal sealed class CertificateWriter
             CertificateExtensions.WriteSubjectKeyIdentifier(writer, SubjectKeyIdentifier);
         }
 
-        // Go omits the authority key identifier if the subject equals the issuer, for example for a member named etcd-ca.
+        // Omit the authority key identifier if the certificate's subject equals its issuer, as Go's crypto/x509 does. This happens, for
+        // example, if a member has the same name as the CA: etcd-ca.
         if (AuthorityKeyIdentifier is not null && Issuer is not null && !subject.AsSpan().SequenceEqual(Issuer))
         {
             CertificateExtensions.WriteAuthorityKeyIdentifier(writer, AuthorityKeyIdentifier);

@@ -5,7 +5,7 @@ namespace EtcdHa.Core.Documents.Pki;
 /// <summary>Encodes a subject as Go does for kubeadm: PrintableString values, with the organization before the common name.</summary>
 internal static class DistinguishedName
 {
-    /// <summary>Returns the profile's subject in DER.</summary>
+    /// <summary>Returns the DER-encoded subject name for the certificate that <paramref name="profile"/> describes.</summary>
     public static byte[] Of(CertificateProfile profile)
     {
         AsnWriter writer = new(AsnEncodingRules.DER);

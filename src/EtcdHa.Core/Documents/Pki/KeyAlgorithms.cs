@@ -16,7 +16,10 @@ internal static class KeyAlgorithms
     // The object identifiers of the elliptic curves that Go supports: P-224, P-256, P-384 and P-521 (crypto/x509 namedCurveFromOID).
     private static readonly string[] CurvesOfGo = ["1.3.132.0.33", NistP256, NistP384, "1.3.132.0.35"];
 
-    /// <summary>Returns a key's algorithm and its name. The algorithm is null if kubeadm does not generate keys of this type.</summary>
+    /// <summary>
+    /// Returns the algorithm of a key, both as an enum value and as a display name. The enum value is null if kubeadm does not generate
+    /// keys of this type.
+    /// </summary>
     public static (EtcdKeyAlgorithm? Algorithm, string Name) Of(AsymmetricAlgorithm key)
     {
         EtcdKeyAlgorithm? algorithm = key switch

@@ -3,10 +3,13 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// The version-specific details of the etcd certificates that kubeadm issues. The rules apply only to issuing: a certificate that follows
-/// another version's rules is equally valid. Sources: client-go util/cert/cert.go at each release tag, kubeadm util/pkiutil, and the golden
-/// files and public samples of 1.16.2, 1.18.2, 1.20.2, 1.21.0, 1.23.4, 1.30.14, 1.31.14, 1.32.13 and 1.36.3.
+/// The details of kubeadm's etcd certificates that differ between Kubernetes versions. EtcdHa uses these details only to issue
+/// certificates, not to validate them.
 /// </summary>
+/// <remarks>
+/// The sources are client-go's util/cert/cert.go at each release tag, kubeadm's util/pkiutil, and sample certificates from kubeadm 1.16.2,
+/// 1.18.2, 1.20.2, 1.21.0, 1.23.4, 1.30.14, 1.31.14, 1.32.13 and 1.36.3.
+/// </remarks>
 internal sealed record KubeadmCertificateRules
 {
     private const string Masters = "system:masters";
@@ -19,8 +22,8 @@ internal sealed record KubeadmCertificateRules
     public static KubeadmCertificateRules Newest { get; } = Of(KubernetesVersion.Parse(KubernetesReleases.NewestVersion));
 
     /// <summary>
-    /// The organization in the two client certificates: <c>system:masters</c> up to 1.28, and null in later versions
-    /// (kubernetes/kubernetes#119859, #120521).
+    /// The organization (O) that kubeadm puts in the subject of etcd client certificates. It is <c>system:masters</c> up to Kubernetes
+    /// 1.28, and null in later versions (kubernetes/kubernetes#119859, #120521).
     /// </summary>
     public required string? ClientOrganization { get; init; }
 
@@ -28,42 +31,43 @@ internal sealed record KubeadmCertificateRules
     public required bool CaHasDnsSan { get; init; }
 
     /// <summary>
-    /// Whether the CA's serial number is random. True since 1.28 and the July 2023 patches 1.25.12, 1.26.7 and 1.27.4
-    /// (kubernetes/kubernetes#117791, #118972, #118970, #118969). Earlier versions use 0.
+    /// Whether kubeadm gives the CA certificate a random serial number instead of 0. True since Kubernetes 1.28, and backported to 1.25.12,
+    /// 1.26.7 and 1.27.4 (kubernetes/kubernetes#117791, #118972, #118970, #118969).
     /// </summary>
     public required bool CaSerialIsRandom { get; init; }
 
     /// <summary>
-    /// How far the CA's NotBefore is backdated: 5 minutes since 1.28 and the August 2023 patches 1.25.13, 1.26.8 and 1.27.5
-    /// (kubernetes/kubernetes#118922, #119115, #119114, #119113). Zero in earlier versions.
+    /// How far kubeadm backdates the CA certificate's NotBefore time. The value is 5 minutes since Kubernetes 1.28, and backported to
+    /// 1.25.13, 1.26.8 and 1.27.5 (kubernetes/kubernetes#118922, #119115, #119114, #119113). It is zero in earlier versions.
     /// </summary>
     public required TimeSpan CaBackdating { get; init; }
 
     /// <summary>
-    /// How far a leaf certificate's NotBefore is backdated: 5 minutes since 1.31 (kubernetes/kubernetes#124652). Null in earlier versions,
-    /// which copy the CA's NotBefore regardless of its age.
+    /// How far kubeadm backdates a leaf certificate's NotBefore time. The value is 5 minutes since Kubernetes 1.31
+    /// (kubernetes/kubernetes#124652). It is null in earlier versions, which use the NotBefore time of the CA certificate instead.
     /// </summary>
     public required TimeSpan? LeafBackdating { get; init; }
 
     /// <summary>
-    /// Whether a leaf certificate has an empty basic constraints extension. True since 1.21 (kubernetes/kubernetes#97266; absent in 1.20.2,
-    /// present in 1.21.0).
+    /// Whether kubeadm adds an empty basic constraints extension to leaf certificates. True since Kubernetes 1.21
+    /// (kubernetes/kubernetes#97266).
     /// </summary>
     public required bool LeafHasBasicConstraints { get; init; }
 
     /// <summary>
-    /// Whether SANs are deduplicated and DNS names are sorted. True since 1.19 (kubernetes/kubernetes#92753; 1.16.2 keeps them as
-    /// specified). In earlier versions, the kubeadm HA etcd guide's serverCertSANs duplicate the member's address.
+    /// Whether kubeadm removes duplicate SANs and sorts the DNS names. True since Kubernetes 1.19 (kubernetes/kubernetes#92753). Earlier
+    /// versions keep duplicates, so a member's address appears twice if serverCertSANs lists it.
     /// </summary>
     public required bool SansAreCanonical { get; init; }
 
     /// <summary>
-    /// The hash algorithm of the CA's subject key identifier, or null if the CA has no such identifier. The identifier exists since
-    /// Kubernetes 1.19, which was built with Go 1.15 (absent in 1.18.2, present in 1.20.2). It uses SHA-256 since Kubernetes 1.35, which
-    /// was built with Go 1.25 (golang/go#71746). A leaf certificate copies the identifier of its CA.
+    /// The hash algorithm that kubeadm uses for the CA's subject key identifier. Null before Kubernetes 1.19 (Go 1.15), because the CA had
+    /// no such identifier. The algorithm is SHA-1 up to Kubernetes 1.34, and SHA-256 since Kubernetes 1.35 (Go 1.25, golang/go#71746). Leaf
+    /// certificates refer to their CA by this identifier.
     /// </summary>
     public required SubjectKeyIdentifierHash? SubjectKeyIdentifier { get; init; }
 
+    /// <summary>Returns the rules by which kubeadm of the given version issues certificates.</summary>
     /// <param name="version">Any Kubernetes version. The rules were not verified against versions before 1.13.</param>
     public static KubeadmCertificateRules Of(KubernetesVersion version) => new()
     {
@@ -79,6 +83,7 @@ internal sealed record KubeadmCertificateRules
             : null,
     };
 
+    /// <summary>Returns the rules by which kubeadm issues certificates in the topology's Kubernetes version.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>.</exception>
     public static KubeadmCertificateRules Of(EtcdTopology topology) => Of(KubernetesVersion.Parse(topology.KubernetesVersion));
 

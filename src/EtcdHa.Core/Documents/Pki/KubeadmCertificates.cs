@@ -38,7 +38,8 @@ internal static class KubeadmCertificates
     private const string CaCommonName = "etcd-ca";
 
     /// <summary>
-    /// Returns the CA's profile. The subject is <c>etcd-ca</c>, which is also a DNS SAN since 1.22. There is no extended key usage.
+    /// Returns the required contents of the etcd CA certificate. The common name is <c>etcd-ca</c>. kubeadm 1.22 and later also add
+    /// <c>etcd-ca</c> as a DNS SAN. The certificate has no extended key usage.
     /// </summary>
     public static CertificateProfile CaOf(KubeadmCertificateRules rules)
     {

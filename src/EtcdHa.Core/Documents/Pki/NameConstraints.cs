@@ -48,7 +48,7 @@ internal sealed class NameConstraints
         => text.Length == 0 || text.TrimStart('.').Split('.').All(label => label.Length > 0 && label.All(c => c is > ' ' and <= '~'))
             ? text : throw new AsnContentException($"'{text}' is not a valid domain.");
 
-    /// <summary>Checks whether the constraints forbid a certificate with this name.</summary>
+    /// <summary>Checks whether the CA's name constraints forbid a certificate that has this subject alternative name.</summary>
     public bool Forbids(AlternativeName name)
     {
         Subtree[] permitted = [.. _permitted.Where(s => s.Kind == name.Kind)];

@@ -106,7 +106,8 @@ internal sealed class PrivateKey : IDisposable
     }
 
     /// <summary>
-    /// Returns the DER structure that X.509 and PKCS#10 share: the signed data, the signature algorithm and the signature.
+    /// Signs the body of an X.509 certificate or a PKCS#10 request. Returns a DER sequence of the body, the signature algorithm and the
+    /// signature.
     /// </summary>
     public byte[] WriteSigned(byte[] signedPart)
     {

@@ -1,9 +1,10 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Describes how a certificate or certificate request differs from its profile.</summary>
+/// <summary>Describes how a certificate or certificate request differs from the expected SANs and key usages.</summary>
 internal static class ProfileComparison
 {
-    /// <param name="isStrict">Whether to also report extra SANs and usages, which etcd accepts.</param>
+    /// <summary>Describes each difference between a certificate's SANs and key usages and the expected ones.</summary>
+    /// <param name="isStrict">Whether to also report extra SANs and key usages, although etcd accepts them.</param>
     public static IEnumerable<string> Differences(ExtensionValues extensions, CertificateProfile profile, bool isStrict)
     {
         IReadOnlyList<AlternativeName> names = profile.AlternativeNames;
@@ -13,7 +14,7 @@ internal static class ProfileComparison
             yield return $"SAN missing: {missing}";
         }
 
-        // If SANs are missing, also list the extra SANs, because they show which member the certificate belongs to.
+        // If required SANs are missing, also list the unexpected SANs. They help the user see which member the certificate was issued for.
         if ((isStrict || missing.Length > 0) && string.Join(", ", extensions.AlternativeNames.Except(names)) is { Length: > 0 } extra)
         {
             yield return $"unexpected SAN: {extra}";

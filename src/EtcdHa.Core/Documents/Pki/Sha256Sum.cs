@@ -3,7 +3,7 @@ using System.Text;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>SHA-256 in lower-case hex, as <c>sha256sum</c> prints it.</summary>
+/// <summary>Computes SHA-256 hashes in lower-case hex, as <c>sha256sum</c> prints them.</summary>
 internal static class Sha256Sum
 {
     public static string Of(ReadOnlySpan<byte> content) => Convert.ToHexString(SHA256.HashData(content)).ToLowerInvariant();

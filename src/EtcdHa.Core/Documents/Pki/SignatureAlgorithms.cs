@@ -28,7 +28,7 @@ internal static class SignatureAlgorithms
         return identifier != Pss || !algorithm.HasData ? identifier : PssOf(algorithm.ReadSequence());
     }
 
-    /// <summary>Writes the AlgorithmIdentifier for the key's signatures.</summary>
+    /// <summary>Writes the X.509 AlgorithmIdentifier of the signature algorithm that EtcdHa uses with the given key.</summary>
     public static void Write(AsnWriter writer, AsymmetricAlgorithm key)
     {
         using (writer.PushSequence())
@@ -45,7 +45,10 @@ internal static class SignatureAlgorithms
         }
     }
 
-    /// <summary>Signs the data with the algorithm that <see cref="Write"/> selects.</summary>
+    /// <summary>
+    /// Signs data with an RSA or ECDSA key. The signature algorithm is the same one whose identifier <see cref="Write"/> writes for that
+    /// key.
+    /// </summary>
     public static byte[] Sign(AsymmetricAlgorithm key, ReadOnlySpan<byte> data)
     {
         if (key is RSA rsa)
@@ -92,8 +95,9 @@ internal static class SignatureAlgorithms
         };
     }
 
-    // Identifies an RSASSA-PSS signature algorithm from its parameters. As in Go (crypto/x509, getSignatureAlgorithmFromAI), the message
-    // and the mask must use the same hash, the salt must be as long as the hash, and the trailer field must have its default value.
+    // Identifies an RSASSA-PSS signature algorithm from its ASN.1 parameters. The parameters must meet the same three conditions as in Go
+    // (crypto/x509, getSignatureAlgorithmFromAI). The mask generation function must use the same hash algorithm as the message. The salt
+    // must be as long as the hash. The trailer field must have its default value.
     private static string PssOf(AsnReader parameters)
     {
         (string? hash, string? mask, int salt) = (null, null, 20);

@@ -1,15 +1,20 @@
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// The hash algorithm that derives a CA's subject key identifier from its public key. The algorithm depends on the Go release that built
-/// kubeadm (golang/go#71746). Certificate checks must not require a particular algorithm, because a leaf certificate only has to repeat the
-/// CA's identifier.
+/// The hash algorithm that derives a CA's subject key identifier from its public key. Which algorithm kubeadm uses depends on the Go
+/// release that built it (golang/go#71746). Certificate checks must accept either algorithm, because a leaf certificate only copies the
+/// CA's identifier, however that was computed.
 /// </summary>
 internal enum SubjectKeyIdentifierHash
 {
-    /// <summary>SHA-1 (RFC 5280, method 1): kubeadm 1.19 to 1.34.</summary>
+    /// <summary>
+    /// The subject key identifier is the SHA-1 hash of the public key (RFC 5280, method 1). kubeadm 1.19 to 1.34 use this method.
+    /// </summary>
     Sha1,
 
-    /// <summary>The leftmost 20 bytes of SHA-256 (RFC 7093, method 1): kubeadm 1.35 and newer.</summary>
+    /// <summary>
+    /// The subject key identifier is the first 20 bytes of the SHA-256 hash of the public key (RFC 7093, method 1). kubeadm 1.35 and newer
+    /// use this method.
+    /// </summary>
     TruncatedSha256,
 }

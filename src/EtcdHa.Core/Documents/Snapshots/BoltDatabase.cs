@@ -15,7 +15,8 @@ internal sealed class BoltDatabase
     // four entries of any size on one page, and 10 MiB is the largest request size that etcd recommends.
     private const int MaxPageLength = 48 << 20;
 
-    // The largest branch page size to accept. A branch page is small, because it holds only keys of at most 32 KiB each.
+    // The maximum size in bytes of a branch page (an inner node of bbolt's B+ tree) that this reader accepts. A valid branch page is small,
+    // because it holds no values, only keys of at most 32 KiB each.
     private const int MaxBranchLength = 1 << 20;
     private const int MaxTreeDepth = 32;
 
@@ -47,14 +48,19 @@ internal sealed class BoltDatabase
         Claim(_used, 0, 2);
     }
 
-    /// <summary>Receives one entry. The key and the value are valid only until the callback returns.</summary>
+    /// <summary>
+    /// A callback that receives one key-value pair of a bbolt bucket. The key and the value are valid only until the callback returns.
+    /// </summary>
     public delegate void EntryAction(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
-    /// <summary>The database size in bytes. The file may be longer.</summary>
+    /// <summary>
+    /// The size of the bbolt database in bytes: its page count times its page size. The file that contains the database may be longer.
+    /// </summary>
     public long Length => (long)_meta.PageCount * _meta.PageSize;
 
     /// <summary>
-    /// The total size in bytes of the database pages that have been read so far. Once all buckets have been read, this is the space in use.
+    /// The total size in bytes of the database pages that have been read so far. After all buckets have been read, this equals the size of
+    /// the database without its free pages.
     /// </summary>
     public long LengthRead => _usedCount * _meta.PageSize;
 
@@ -90,7 +96,7 @@ internal sealed class BoltDatabase
             else if (bucket.Value.Length >= 2 * BoltPage.HeaderLength
                 && new BoltPage(0, bucket.Value.AsSpan(BoltPage.HeaderLength), [], []) is { Kind: BoltPage.Kinds.Leaf } page)
             {
-                // A small bucket stores its only page inline.
+                // bbolt stores a small bucket inline: the bucket's only page directly follows the bucket's header.
                 ReadLeaf(page, areBuckets: false, visit);
             }
             else
@@ -261,7 +267,7 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>A bucket (a named collection of keys) in a bbolt database.</summary>
-    /// <param name="Value">The bucket's header, which starts with the ID of the root page. If that ID is 0, the value also contains the
-    /// bucket's only page.</param>
+    /// <param name="Value">The bytes that bbolt stores for the bucket. They start with a header that holds the ID of the bucket's root
+    /// page. If that ID is 0, the bucket has only one page, which follows the header.</param>
     internal sealed record Bucket(string Name, byte[] Value);
 }

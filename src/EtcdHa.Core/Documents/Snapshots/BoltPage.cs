@@ -15,6 +15,7 @@ internal ref struct BoltPage
     private int _next;
     private long _end;
 
+    /// <summary>Creates a reader for one page of a bbolt database.</summary>
     /// <param name="from">The inclusive lower bound for the page's keys.</param>
     /// <param name="to">The exclusive upper bound for the page's keys, or empty for no bound.</param>
     public BoltPage(ulong id, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)
@@ -95,8 +96,8 @@ internal ref struct BoltPage
         };
     }
 
-    // Returns a range of the bbolt page's bytes. Rejects a range that overlaps the previous range or extends past the page, so that a
-    // corrupt page cannot make the reader process the same bytes twice.
+    // Returns a range of the bbolt page's bytes. Throws if the range extends past the page or overlaps the range returned before it. The
+    // overlap check keeps a corrupt page from making the reader process the same bytes repeatedly.
     private ReadOnlySpan<byte> Take(long start, uint length)
     {
         if (start < _end || start + length > Bytes.Length)

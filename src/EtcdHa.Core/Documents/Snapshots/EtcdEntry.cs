@@ -14,8 +14,8 @@ internal readonly ref struct EtcdEntry
     {
         (Revision, IsDeletion) = ReadRevision(revision);
 
-        // Parse the entry's protobuf value. The value may be empty: a restore with --bump-revision writes an empty entry just to raise the
-        // etcd revision.
+        // Parse the protobuf message that holds the etcd key and its value. The message may be empty, because a restore with
+        // --bump-revision writes an empty message just to raise the etcd revision.
         while (!record.IsEmpty)
         {
             ulong tag = Varint(ref record);
@@ -41,7 +41,10 @@ internal readonly ref struct EtcdEntry
     /// <summary>Whether the entry is a tombstone, which marks the key as deleted.</summary>
     public bool IsDeletion { get; }
 
-    /// <summary>Parses a revision in etcd's format: main revision, underscore, sub revision and an optional tombstone mark.</summary>
+    /// <summary>
+    /// Parses an etcd revision as it is stored in the database. The bytes hold the main revision number, an underscore and the sub-revision
+    /// number. A final <c>t</c> marks the deletion of a key.
+    /// </summary>
     /// <exception cref="SnapshotDamageException">The bytes are not a valid revision.</exception>
     public static (long Main, bool IsDeletion) ReadRevision(ReadOnlySpan<byte> bytes)
         => bytes.Length is RevisionLength or RevisionLength + 1 && bytes[8] == '_'

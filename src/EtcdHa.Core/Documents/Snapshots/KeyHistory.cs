@@ -3,7 +3,9 @@ using System.Numerics;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>Counts etcd's keys at one revision, and finds the newest history entry of each key.</summary>
+/// <summary>
+/// Analyzes the etcd keys in a snapshot at a given revision. Counts the keys, and finds the newest stored version of each key.
+/// </summary>
 internal sealed class KeyHistory
 {
     // The maximum number of slots in the hash table of keys, which limits the table to 24 MB. A snapshot with more keys is read in several
@@ -18,8 +20,8 @@ internal sealed class KeyHistory
     // deleted or overwritten.
     private readonly BitArray _outdated;
 
-    // Whether the snapshot has an entry with an empty key, which a restore with --bump-revision writes. etcd indexes and compacts that
-    // entry, but clients never see it.
+    // Whether the snapshot contains an etcd key whose name is empty. Restoring a snapshot with --bump-revision writes such a key. etcd
+    // indexes and compacts this key, but does not show it to clients.
     private bool _hasEmptyKey;
 
     /// <summary>Reads an etcd snapshot, and determines which keys exist at the given revision.</summary>
@@ -31,8 +33,8 @@ internal sealed class KeyHistory
         (_snapshot, _revision, _cancellationToken) = (snapshot, revision, cancellationToken);
         _outdated = new BitArray(checked((int)entries));
 
-        // Size the hash table of etcd keys so that at least a quarter of it stays free. If the keys do not all fit, read the snapshot
-        // several times and process a share of the keys each time.
+        // Choose the size of the hash table that holds the snapshot's etcd keys. At least a quarter of the table must stay free. If the
+        // snapshot has too many keys for the table, read the snapshot in several passes, each of which handles some of the keys.
         int slots = (int)Math.Min(MaxSlots, Math.Max(4, BitOperations.RoundUpToPowerOf2((ulong)entries * 2)));
         int parts = (int)(entries / (slots / 4 * 3L)) + 1;
         ulong[] hashes = new ulong[slots];
@@ -46,12 +48,15 @@ internal sealed class KeyHistory
 
     private delegate void EntryAction(int number, ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record);
 
-    /// <summary>The number of etcd keys that exist in the snapshot at the revision that is being examined.</summary>
+    /// <summary>The number of etcd keys that exist in the snapshot at the revision that was passed to the constructor.</summary>
     public long Keys { get; private set; }
 
-    /// <summary>Computes the hash that a member reports for its data at this revision (etcd: mvcc/hash.go, HashKV).</summary>
-    /// <param name="compactRevision">The member's compaction revision, which may be later than the snapshot's. Null if the member has never
-    /// compacted.</param>
+    /// <summary>
+    /// Computes the hash of the snapshot's keys and values in the same way as etcd's HashKV call (mvcc/hash.go). The hash covers the data
+    /// up to the revision that was passed to the constructor.
+    /// </summary>
+    /// <param name="compactRevision">The compaction revision of the member whose hash is to be reproduced. It may be later than the
+    /// snapshot's compaction revision. Null if the member has never compacted.</param>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public uint Hash(long? compactRevision)
     {
@@ -59,8 +64,9 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // The result must equal etcd's own HashKV, so skip the entries that compaction removes, even if they are still in the snapshot
-            // file. There is one exception: if the database has no keys, etcd still hashes overwritten and deleted entries.
+            // The computed hash must equal the hash from etcd's HashKV call. Therefore, skip the old key versions that a compaction
+            // removes, even if the snapshot still contains them. Exception: if no key exists any more, etcd does hash the overwritten and
+            // deleted versions.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
@@ -73,8 +79,8 @@ internal sealed class KeyHistory
         return hash.Value;
     }
 
-    // Finds the newest stored version of each etcd key in the snapshot. Fills a hash table that maps the key's hash to the position of that
-    // version in the snapshot, or to -1 if the key is deleted.
+    // Finds the newest stored version of each etcd key in the snapshot. The two arrays form a hash table that receives the results. For
+    // each key, the table holds the position of the newest version in the snapshot, or -1 if the key was deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {
         Read((number, revision, record) =>

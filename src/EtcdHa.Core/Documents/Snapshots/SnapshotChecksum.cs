@@ -9,8 +9,8 @@ internal static class SnapshotChecksum
     // SHA-256 checksum (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private const int SectorLength = 512;
 
-    // The maximum number of empty transactions that the checksum verification tolerates in a snapshot file. A tool that opens the file for
-    // writing adds such transactions; for example, etcdutl hashkv adds one or two.
+    // A tool that opens a snapshot file for writing adds empty bbolt transactions to it; for example, etcdutl hashkv adds one or two. The
+    // checksum verification tolerates at most this many added transactions.
     private const int MaxTransactions = 4;
 
     /// <summary>Hashes a snapshot file, and verifies the checksum at the end of the file.</summary>
@@ -35,9 +35,9 @@ internal static class SnapshotChecksum
         return (Convert.ToHexString(hash.GetHashAndReset()).ToLowerInvariant(), finding);
     }
 
-    // Checks whether a snapshot's checksum is wrong only because a tool opened the file for writing. Such a tool changes no data, but it
-    // raises the transaction IDs in the file's two bbolt meta pages. This method recomputes the checksum with lower transaction IDs and
-    // looks for a match.
+    // Checks whether a snapshot's checksum is wrong only because a tool opened the file for writing. Opening the file for writing changes
+    // no etcd data, but increases the transaction IDs in the file's two bbolt meta pages. This method recomputes the checksum with lower
+    // transaction IDs, and returns true if one of the results matches the stored checksum.
     private static bool WasOpenedForWriting(Stream snapshot, long length, byte[] checksum, CancellationToken cancellationToken)
     {
         if (BoltMeta.ReadAt(snapshot, 0) is not { } first || BoltMeta.ReadAt(snapshot, first.PageSize) is not { } second
@@ -56,8 +56,8 @@ internal static class SnapshotChecksum
         {
             for (int i = 0; i < hashes.Length; i++)
             {
-                // Set the transaction IDs in the two bbolt meta pages to the values that they may have had when the snapshot was saved. In
-                // a newly saved snapshot, the ID in the second page is one less than the ID in the first page.
+                // Try one guess for the transaction IDs that the snapshot's two bbolt meta pages had when the snapshot was saved. In a
+                // newly saved snapshot, the ID in the second page is one less than the ID in the first page.
                 BoltMeta.Renumber(pages, newest - (ulong)i);
                 BoltMeta.Renumber(pages.AsSpan(first.PageSize), newest - (ulong)i - 1);
                 hashes[i].AppendData(pages);

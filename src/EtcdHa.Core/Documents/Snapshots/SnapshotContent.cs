@@ -24,10 +24,10 @@ internal sealed class SnapshotContent
 
     private SnapshotContent(EtcdSnapshot snapshot) => _snapshot = snapshot;
 
-    /// <summary>Reads the whole database once.</summary>
+    /// <summary>Reads the whole etcd database in a snapshot file, in a single pass.</summary>
     /// <param name="file">A seekable stream with the snapshot.</param>
-    /// <param name="snapshot">The facts that are already known about the snapshot.</param>
-    /// <returns>A copy of <paramref name="snapshot"/> with the facts from the database added.</returns>
+    /// <param name="snapshot">A description of the snapshot file, without the properties that come from the database.</param>
+    /// <returns>A copy of <paramref name="snapshot"/> that includes the properties from the database, such as the data hash.</returns>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public static EtcdSnapshot Read(Stream file, EtcdSnapshot snapshot, CancellationToken cancellationToken)
     {

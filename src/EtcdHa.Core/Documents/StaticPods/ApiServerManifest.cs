@@ -25,6 +25,7 @@ internal sealed class ApiServerManifest
     /// <summary>The value of a flag (named without leading dashes), or null if it is not set. The last occurrence wins.</summary>
     public string? this[string name] => _flags.LastOrDefault(f => f.Name == name)?.Value;
 
+    /// <summary>Parses the etcd settings from the text of an API server's static pod manifest.</summary>
     /// <returns>Null if no container in the manifest has <c>--etcd-servers</c>.</returns>
     public static ApiServerManifest? Read(string text)
     {
@@ -41,13 +42,17 @@ internal sealed class ApiServerManifest
         }
     }
 
-    /// <summary>Returns the etcd endpoints in a command line.</summary>
+    /// <summary>Returns the etcd endpoints from the <c>--etcd-servers</c> flags in a kube-apiserver command line.</summary>
     public static IReadOnlyList<string> ServersOf(IEnumerable<string> arguments)
         => ServersOf(EtcdCommandLine.Flags(arguments).Select(f => (Normal(f.Name), f.Value)));
 
-    /// <summary>Returns the manifest with new etcd endpoints and any missing flags. Everything else is preserved byte for byte.</summary>
-    /// <param name="files">Flags to add if they are not already set.</param>
-    /// <returns>Null if the arguments are not on separate lines. Such a file must be edited by hand.</returns>
+    /// <summary>
+    /// Returns the text of the API server's manifest with the etcd endpoints replaced and any missing flags added. The rest of the manifest
+    /// is preserved byte for byte.
+    /// </summary>
+    /// <param name="files">The flags to add if the manifest does not already set them.</param>
+    /// <returns>The new text, or null if the API server's arguments are not each on their own line. Such a manifest must be edited by
+    /// hand.</returns>
     public string? With(IReadOnlyList<string> servers, IReadOnlyList<(string Name, string Value)> files)
     {
         string[] lines = _text.Split('\n');
@@ -72,8 +77,8 @@ internal sealed class ApiServerManifest
     private static IReadOnlyList<string> ServersOf(IEnumerable<(string Name, string Value)> flags)
         => [.. flags.Where(f => f.Name == ServersFlag).SelectMany(f => f.Value.Split(',', StringSplitOptions.RemoveEmptyEntries))];
 
-    // Splits the manifest line that contains an argument into three parts: the text before the argument, the argument, and the text after
-    // it. Returns null unless the argument is a YAML list item on its own line.
+    // Splits a manifest line that contains a command-line argument into three parts: the text before the argument, the argument, and the
+    // text after the argument. Returns null unless the argument is a YAML list item on its own line.
     private static (string Before, string Source, string After)? SourceOf(string[] lines, YamlScalar word)
     {
         string line = lines[word.Line - 1];
@@ -107,6 +112,8 @@ internal sealed class ApiServerManifest
 
     private static YamlTree? Field(YamlTree? tree, string name) => ManifestDifference.Field(tree, name);
 
-    /// <param name="Words">The flag's arguments: one for <c>--name=value</c>, two for <c>--name value</c>.</param>
+    /// <summary>A flag in the API server's command line.</summary>
+    /// <param name="Words">The command-line arguments that make up the flag: one for <c>--name=value</c>, two for
+    /// <c>--name value</c>.</param>
     private sealed record Flag(string Name, string Value, IReadOnlyList<YamlScalar> Words);
 }

@@ -10,9 +10,9 @@ internal static class BootstrapFlags
     private const string Flags = "    - --initial-cluster";
 
     /// <summary>
-    /// Returns the manifest that a host should have. The host keeps its existing manifest if only the flag order or the
-    /// <c>--initial-cluster*</c> flags differ. Those flags differ after a membership change, but etcd ignores them after its first start,
-    /// so a restart would be pointless.
+    /// Returns the etcd manifest that a host should have: normally the desired manifest. Returns the host's existing manifest instead if
+    /// the two differ only in the flag order or in the <c>--initial-cluster*</c> flags. This avoids a needless restart after a membership
+    /// change, because etcd ignores the <c>--initial-cluster*</c> flags after its first start.
     /// </summary>
     /// <param name="found">The manifest on the host; null if there is none.</param>
     public static string Keep(EtcdTopology topology, string desired, string? found)
@@ -22,15 +22,18 @@ internal static class BootstrapFlags
             return desired;
         }
 
-        // Keep the flags in the same order as in the host's current manifest. Otherwise, a change to only a comment or the formatting would
-        // also reorder the flags and restart the pod.
+        // Give etcd's flags the same order as in the host's current manifest, because reordering the flags restarts the pod. A manifest
+        // update that changes only comments or formatting then causes no restart.
         string ordered = FlagOrder.Like(desired, found);
         return (topology.ClusterId is null ? InitialClusterState.AreEquivalent(ordered, found) : AreEquivalent(desired, found)) ? found
             : ManifestDifference.IsSamePod(ordered, found) ? ordered
             : desired;
     }
 
-    /// <summary>Checks whether two manifests are equal apart from the bootstrap flags and the flag order.</summary>
+    /// <summary>
+    /// Checks whether two etcd manifests are equal. The comparison ignores the order of etcd's flags and all <c>--initial-cluster*</c>
+    /// flags.
+    /// </summary>
     public static bool AreEquivalent(string desired, string found) => Rest(FlagOrder.Like(desired, found)).SequenceEqual(Rest(found));
 
     private static IEnumerable<string> Rest(string manifest)

@@ -14,7 +14,10 @@ internal sealed class EtcdCommandLine
 
     private EtcdCommandLine(Dictionary<string, string> settings) => _settings = settings;
 
-    /// <summary>The value of a setting (the flag name without leading dashes), or null if it is not set. The last flag wins.</summary>
+    /// <summary>
+    /// Returns the value of the etcd flag with the given name (without leading dashes), or null if the flag is not set. If the flag is
+    /// repeated, the last value is returned.
+    /// </summary>
     public string? this[string name] => _settings.GetValueOrDefault(name);
 
     /// <summary>Whether these settings turn on <c>--force-new-cluster</c>.</summary>

@@ -117,7 +117,7 @@ internal sealed partial record EtcdPodSpec
     public IReadOnlyList<EtcdEnvironmentVariable> Environment =>
         [.. ExtraEnvs.GroupBy(e => e.Name, StringComparer.Ordinal).Select(g => g.Last()).OrderBy(e => e.Name, StringComparer.Ordinal)];
 
-    // kubeadm parses and reformats the address (util/config SetAPIEndpointDynamicDefaults).
+    // Converts an IP address to its canonical form, as kubeadm does with the advertise address (util/config SetAPIEndpointDynamicDefaults).
     private static string Canonical(string address)
         => IpLiteral.ParseSloppy(address) is IPAddress parsed ? IpLiteral.Format(parsed) : address;
 

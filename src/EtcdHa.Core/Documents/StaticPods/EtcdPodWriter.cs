@@ -152,7 +152,8 @@ internal sealed class EtcdPodWriter
     // Writes the liveness probe as kubeadm's util/staticpod does.
     private void LivenessProbe(EtcdPodSpec spec)
     {
-        // If the pod has no startup probe, give the liveness probe a longer initial delay. The period 0 then selects Kubernetes' default.
+        // If the pod has no startup probe, the liveness probe gets a longer initial delay and Kubernetes' default period. A period of 0
+        // stands for that default.
         (int initialDelay, int period) = spec.Shape.StartupPath is null ? (15, 0) : (10, 10);
         if (spec.Shape.ListensForMetrics)
         {

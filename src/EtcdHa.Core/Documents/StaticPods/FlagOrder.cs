@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Documents.StaticPods;
 internal static partial class FlagOrder
 {
     /// <summary>
-    /// Reorders the flags of the desired manifest to match the manifest that was found on the host. Flags that only the desired manifest
-    /// has come last. The values of a repeated flag keep their order, because etcd uses the last value.
+    /// Reorders the etcd flags in the desired manifest to match their order in the manifest on the host. Flags that the host's manifest
+    /// does not have are placed last. If a flag occurs several times, its occurrences keep their order, because etcd uses the last value.
     /// </summary>
     /// <param name="desired">A manifest that this module or kubeadm wrote.</param>
     public static string Like(string desired, string found)

@@ -18,7 +18,9 @@ internal sealed record ManifestDifference(string Name, string? Expected, string?
             ]
             : null;
 
-    /// <summary>Compares the flags of two commands. For a repeated flag, all values are compared.</summary>
+    /// <summary>
+    /// Returns the flags that differ between two command lines. If a flag occurs several times, all of its values are compared.
+    /// </summary>
     public static IReadOnlyList<ManifestDifference> OfFlags(IEnumerable<string> expected, IEnumerable<string> actual)
     {
         Dictionary<string, string> desired = Flags(expected);

@@ -6,16 +6,17 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// Builds a topology from the manifests of a running cluster. It picks the topology whose generated manifests are closest to the existing
-/// manifests. They match byte for byte if the cluster was built by following the kubeadm HA etcd guide. <see cref="ManifestDifference"/>
-/// reports any remaining differences.
+/// Builds a topology from the etcd manifests of a running cluster. This class generates manifests from several candidate topologies, and
+/// picks the candidate whose manifests are closest to the existing manifests. The generated and existing manifests are identical if the
+/// cluster was built by following the kubeadm HA etcd guide. Otherwise, <see cref="ManifestDifference"/> reports the differences.
 /// </summary>
 internal static class ManifestImport
 {
     private const string InitialCluster = "initial-cluster";
     private const string ListenPeerUrls = "listen-peer-urls";
 
-    // The image name that Kubernetes' etcd images and all their mirrors use.
+    // The text between the repository and the tag in an etcd image reference, as in registry.k8s.io/etcd:3.6.8-0. Mirrors of that image use
+    // the same text.
     private const string ImageName = "/etcd:";
 
     /// <summary>Builds a topology from the members of a running cluster.</summary>
@@ -57,8 +58,8 @@ internal static class ManifestImport
             }
             catch (EtcdTopologyException e)
             {
-                // The Kubernetes version and kubeadm API version that were just tried cannot express one of the cluster's settings.
-                // Remember the error, and try the next pair of versions.
+                // This combination of Kubernetes version and kubeadm API version cannot express one of the imported cluster's settings.
+                // Keep the first such error, and try the next combination.
                 refusal ??= e;
             }
         }
@@ -70,8 +71,8 @@ internal static class ManifestImport
     private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
 
-    // Measures how much two manifests differ, based on the number of lines that appear in only one of them. Returns 0 if the manifests are
-    // equal apart from the order of their flags.
+    // Returns a score for how much two manifests differ. The score grows with the number of lines that appear in only one manifest. The
+    // score is 0 if the manifests are identical, or differ only in the order of their etcd flags.
     private static int Distance(string written, string found)
     {
         string[] ours = written.Split('\n');
@@ -80,8 +81,9 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Returns the Kubernetes versions to try: every version whose kubeadm installs this etcd image, plus the versions found on the hosts.
-    // If no kubeadm installs the image, the newest patch release of each Kubernetes minor version is tried.
+    // Returns the Kubernetes versions that may have generated the imported manifests. The candidates are the versions found on the hosts,
+    // and every version for which kubeadm installs the cluster's etcd image tag. If kubeadm never installs that tag, the newest patch
+    // release of each Kubernetes minor version is a candidate.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -104,8 +106,8 @@ internal static class ManifestImport
     private static IEnumerable<string> Apis(KubernetesRelease release, ObservedSettings settings)
         => settings.KubeadmApiVersion is { } api && release.ApiVersions.Contains(api) ? [api] : release.ApiVersions.Reverse();
 
-    // Builds the cluster-wide kubeadm configuration. The key algorithm and validity periods are set only for v1beta4, because older API
-    // versions have no such fields.
+    // Builds the part of the kubeadm configuration that all members share. The key algorithm and the certificate validity periods are set
+    // only for kubeadm API version v1beta4, because older API versions have no such fields.
     private static KubeadmEtcdConfig Common(ObservedSettings settings, KubernetesVersion version, string api)
     {
         var config = new KubeadmEtcdConfig { ApiVersion = api, KubernetesVersion = version.ToString() };
@@ -157,7 +159,10 @@ internal static class ManifestImport
             Version.Patch);
     }
 
-    /// <summary>One member of the running cluster that is being imported, with methods that derive its kubeadm configuration.</summary>
+    /// <summary>
+    /// A member of the running cluster that is being imported. This record derives the member's kubeadm configuration from the member's
+    /// manifest and certificates.
+    /// </summary>
     /// <param name="SharedNames">The SANs that are in every member's certificates.</param>
     private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
     {
@@ -205,9 +210,9 @@ internal static class ManifestImport
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // Returns the manifest's etcd flags that become extra arguments in the topology. A flag with kubeadm's default value is left out,
-        // with two exceptions: the flag is repeated, or it follows kubeadm's own sorted flags. That position is where newer kubeadm
-        // versions put extra arguments.
+        // Returns the etcd flags from the member's manifest that must be imported as extra arguments. A flag that has kubeadm's default
+        // value is normally not imported. Such a flag is imported if it occurs more than once. It is also imported if it comes after
+        // kubeadm's alphabetically sorted flags, because newer kubeadm versions put extra arguments there.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -249,8 +254,8 @@ internal static class ManifestImport
         private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
             && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
-        // Returns a certificate's SANs without the SANs that kubeadm adds by default. SANs that all members share are sorted last, as in a
-        // kubeadm configuration that EtcdHa generates.
+        // Returns a certificate's SANs, except for the SANs that kubeadm adds by default. The member's own SANs come first, followed by the
+        // SANs that all members share. EtcdHa uses the same order when it generates a kubeadm configuration.
         private string[] Own(IReadOnlyList<string> names) =>
         [
             .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))

@@ -8,7 +8,10 @@ namespace EtcdHa.Core.Documents.StaticPods;
 internal sealed record ObservedMember(
     string Source, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, string Manifest)
 {
-    /// <summary>The effective settings of the member's etcd process. Null if all settings can be read from the manifest.</summary>
+    /// <summary>
+    /// The settings that the member's etcd process actually uses, for example from an etcd configuration file. Null if the member's static
+    /// pod manifest contains all the settings.
+    /// </summary>
     public EtcdCommandLine? Settings { get; init; }
 
     /// <summary>The SANs in the member's server certificate.</summary>
@@ -19,7 +22,8 @@ internal sealed record ObservedMember(
 }
 
 /// <summary>
-/// Cluster settings that are not in the manifests, and hints for choosing between Kubernetes versions that produce the same manifests.
+/// The information that the import of a running cluster needs in addition to the etcd manifests, such as the key algorithm. It includes
+/// hints about the Kubernetes version, because kubeadm generates identical manifests for several Kubernetes versions.
 /// </summary>
 internal sealed record ObservedSettings
 {

@@ -24,7 +24,7 @@ internal sealed record ObservedPod(
     /// </summary>
     private string[] Words { get; init; } = [];
 
-    /// <summary>The environment variables as <c>NAME=value</c>, with container paths.</summary>
+    /// <summary>The container's environment variables as <c>NAME=value</c>. Paths in the values are not translated to host paths.</summary>
     private string[] Variables { get; init; } = [];
 
     /// <summary>The host path of etcd's configuration file; null when the pod names none.</summary>
@@ -64,7 +64,7 @@ internal sealed record ObservedPod(
             Volumes = volumes,
             Words = words,
 
-            // If several variables have the same name, the last one wins.
+            // Reverse the environment variables, so that the last definition of a duplicate name takes precedence.
             Variables = [.. Enumerable.Reverse(variables).Select(v => $"{v.Name}={v.Value}")],
         };
     }

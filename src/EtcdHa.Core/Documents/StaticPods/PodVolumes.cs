@@ -10,9 +10,11 @@ internal sealed class PodVolumes
 
     private readonly string _workingDirectory;
 
-    // The longest mount path comes first. HostPath is null for a volume that is not a hostPath volume.
+    // The etcd container's volume mounts, sorted from the longest mount path to the shortest. HostPath is null if the volume is not a
+    // hostPath volume.
     private readonly (string MountPath, string? HostPath)[] _mounts;
 
+    /// <summary>Reads the volume mounts of the etcd container from a static pod manifest.</summary>
     /// <param name="spec">The pod's spec.</param>
     /// <param name="container">The etcd container in that spec.</param>
     public PodVolumes(YamlTree? spec, YamlTree? container)
@@ -62,8 +64,9 @@ internal sealed class PodVolumes
     }
 
     /// <summary>
-    /// Returns the value of an etcd flag, as a host path if the flag names a file or a directory. If the data directory is not in a
-    /// hostPath volume, "(inside the container only)" is appended, so that the result never equals a host path.
+    /// Returns the value of an etcd flag. If the value is a path inside the container, returns the corresponding path on the host. If a
+    /// data directory is not in a hostPath volume, the text "(inside the container only)" is appended to its path, so that it cannot be
+    /// mistaken for a path on the host.
     /// </summary>
     public string Resolve(string flag, string value)
     {
@@ -71,6 +74,9 @@ internal sealed class PodVolumes
         return !isPath || value.Length == 0 ? value : HostPath(value) ?? (flag == "data-dir" ? value + NotOnHost : value);
     }
 
-    /// <summary>Checks whether a data directory returned by <see cref="Resolve"/> is in a hostPath volume.</summary>
+    /// <summary>
+    /// Checks whether etcd's data directory is stored on the host, in a hostPath volume. The argument must be a path that
+    /// <see cref="Resolve"/> returned.
+    /// </summary>
     public static bool IsOnHost(string resolved) => !resolved.EndsWith(NotOnHost, StringComparison.Ordinal);
 }

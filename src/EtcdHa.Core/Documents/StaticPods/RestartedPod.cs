@@ -3,7 +3,10 @@ using EtcdHa.Core.Spec.Yaml;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>Makes the kubelet replace a static pod, with the annotation that <c>kubectl rollout restart</c> uses.</summary>
+/// <summary>
+/// Adds a timestamp annotation to a static pod manifest, so that the kubelet restarts the pod. <c>kubectl rollout restart</c> uses the same
+/// annotation.
+/// </summary>
 internal static class RestartedPod
 {
     public const string Annotation = "kubectl.kubernetes.io/restartedAt";

@@ -2,17 +2,19 @@ using EtcdHa.Core.Documents.Pki;
 
 namespace EtcdHa.Core.Documents.Steps;
 
-/// <summary>The hash and public part of a private key in the staging folder. It contains no secret.</summary>
+/// <summary>
+/// Describes a private key file in the staging folder by the file's hash and the public key. This record contains no secret.
+/// </summary>
 /// <param name="Sha256">SHA-256 of the file, lower-case hex.</param>
 internal sealed record StagedKey(string Sha256, CertificateKey Key);
 
 /// <summary>
-/// The expected content of the certificates, keys and kubeadm configuration on a member's host, taken from the staging folder. If the
-/// staging folder no longer has a file, the entry for that file is null or absent.
+/// The certificates, keys and kubeadm configuration that a member's host should have, according to the staging folder. A file that is no
+/// longer in the staging folder is null or omitted here.
 /// </summary>
 /// <param name="IncludesCaKey">Whether the CA key is expected on the host. If <see cref="IsCaKeyOptional"/> is true, the key may also be
 /// absent.</param>
-/// <param name="CaSha256">SHA-256 of the staged ca.crt, lower-case hex.</param>
+/// <param name="CaSha256">The SHA-256 of the staging folder's ca.crt, in lower-case hex.</param>
 internal sealed record ExpectedFiles(
     string? StagingPath,
     bool IncludesCaKey,
@@ -21,7 +23,8 @@ internal sealed record ExpectedFiles(
     IReadOnlyDictionary<string, StagedKey> Keys)
 {
     /// <summary>
-    /// Whether the CA key may be either present or absent on the host. True if the topology does not say which host keeps the CA key.
+    /// Whether the check of a host's files passes both with and without the CA's private key on the host. True if the topology does not say
+    /// which host keeps that key.
     /// </summary>
     public bool IsCaKeyOptional { get; init; }
 }

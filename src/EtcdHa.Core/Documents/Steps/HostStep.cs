@@ -3,16 +3,17 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Documents.Steps;
 
 /// <summary>
-/// One piece of desired state on a host. A step can be described, compared with the actual state (<see cref="StepComparer"/>) and applied
-/// (<c>HostSession</c>). A path that starts with <c>~/</c> is in the SSH user's home directory. The owner <see cref="SshUserOwner"/> means
-/// the SSH user and their group. Both are resolved after the host is inspected.
+/// One piece of desired state on a host, such as a file or a running systemd unit. <see cref="StepComparer"/> compares a step with the
+/// host's actual state, and <c>HostSession</c> applies it. In a step, a path that starts with <c>~/</c> refers to the SSH user's home
+/// directory, and the owner <see cref="SshUserOwner"/> refers to the SSH user and their group. These two placeholders are replaced with
+/// real values after the host is inspected.
 /// </summary>
 internal abstract record HostStep
 {
     /// <summary>The owner placeholder for files that belong to the SSH user.</summary>
     public const string SshUserOwner = "~";
 
-    /// <summary>Owner of everything the kubelet and etcd use.</summary>
+    /// <summary>The owner of all files and directories that the kubelet and etcd use.</summary>
     public const string RootOwner = "root:root";
 
     public abstract string Action { get; }
@@ -27,7 +28,9 @@ internal abstract record HostStep
 /// </summary>
 internal enum StepEffect
 {
-    /// <summary>The change does not restart etcd. At most, etcd loads a changed certificate at its next TLS handshake.</summary>
+    /// <summary>
+    /// The change does not restart etcd. If the change replaces a certificate, etcd loads the new certificate at its next TLS handshake.
+    /// </summary>
     None,
 
     /// <summary>The kubelet restarts. etcd keeps running as long as its pod is unchanged.</summary>
@@ -68,17 +71,21 @@ internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, strin
     public string Sha256 => Sha256Sum.Of(Content.Span);
 
     /// <summary>
-    /// The SHA-256 of an alternative file content that is also acceptable; null if there is none. A file on the host with this hash is not
-    /// replaced.
+    /// The SHA-256 hash of a second version of the file that is as acceptable as the desired content; null if there is no such version. If
+    /// the file on the host has this hash, the file is not replaced.
     /// </summary>
     public string? EquivalentSha256 { get; init; }
 
-    /// <summary>Checks whether a SHA-256 hash matches this file's desired content, or content that is equivalent to it.</summary>
+    /// <summary>
+    /// Checks whether a file with the given SHA-256 hash can stay as it is. That is true if the hash is that of the desired content, or
+    /// equals <see cref="EquivalentSha256"/>.
+    /// </summary>
     public bool Matches(string? sha256) => sha256 is not null && (sha256 == Sha256 || sha256 == EquivalentSha256);
 }
 
 /// <summary>
-/// A planned file whose content the cmdlet has not generated yet. This step is only compared with the host, never applied.
+/// A step for a file whose content is not known yet, because the file will be generated later. The step is used only to inspect the file's
+/// path on the host and plan the change. It never writes the file.
 /// </summary>
 /// <param name="Owner"><see cref="HostStep.RootOwner"/> or <see cref="HostStep.SshUserOwner"/>.</param>
 internal sealed record PendingFileStep(string Path, string Owner, int Mode) : HostStep
@@ -88,8 +95,9 @@ internal sealed record PendingFileStep(string Path, string Owner, int Mode) : Ho
 }
 
 /// <summary>
-/// Moves a member's data aside by renaming its directory with a timestamp. <see cref="StepComparer"/> always reports this step as
-/// unchanged, because the need for the move depends on which cluster and member own the data.
+/// A step that moves a member's data aside, by adding a timestamp to the name of its directory. <see cref="StepComparer"/> never reports
+/// that this step is needed. Whether the move is needed depends on which cluster and member the data belongs to, and that class does not
+/// check this.
 /// </summary>
 /// <param name="DataDirectory">The data directory. Its <c>member</c> subdirectory is moved.</param>
 /// <param name="LogDirectory">The write-ahead log directory. It is also moved if it is outside the data directory.</param>
@@ -100,8 +108,9 @@ internal sealed record MoveAsideStep(string DataDirectory, string LogDirectory) 
 }
 
 /// <summary>Ensures that a systemd unit is running with its current configuration files.</summary>
-/// <param name="ConfiguredBy">The files that require a restart of the unit when they change.</param>
-/// <param name="Argument">An argument that the main process must have. It shows that the drop-in is in effect.</param>
+/// <param name="ConfiguredBy">The unit's configuration files. If one of them changes, the unit must be restarted.</param>
+/// <param name="Argument">A command-line argument that the unit's main process must have. Its presence shows that the unit was started with
+/// EtcdHa's systemd drop-in.</param>
 internal sealed record UnitStep(string Unit, IReadOnlyList<string> ConfiguredBy, string Argument) : HostStep
 {
     public override string Action => "Restart unit";

@@ -16,7 +16,8 @@ internal sealed record StagedFile(string RelativePath, ReadOnlyMemory<byte> Cont
 internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Content);
 
 /// <summary>
-/// Builds the desired files, directories and units (<see cref="HostStep"/>) for each section of the kubeadm HA etcd guide.
+/// Builds the lists of files, directories and systemd units (<see cref="HostStep"/>) that a member's host should have. Each list
+/// corresponds to one section of the kubeadm HA etcd guide.
 /// </summary>
 internal static class MemberSteps
 {
@@ -31,10 +32,12 @@ internal static class MemberSteps
     internal const int PrivateFileMode = 0x180; // 0600
 
     /// <summary>
-    /// Returns the steps for the kubeadm HA etcd guide's section "Configure the kubelet to be a service manager for etcd": the drop-in, the
-    /// KubeletConfiguration (unless the kubelet is configured only by flags) and the running unit.
+    /// Returns the steps that implement the section "Configure the kubelet to be a service manager for etcd" of the kubeadm HA etcd guide.
+    /// The steps write the kubelet's systemd drop-in, write the KubeletConfiguration file, and make sure that the kubelet runs. The
+    /// KubeletConfiguration file is omitted if the kubelet is configured only by flags.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: a path is not an absolute file path.</exception>
+    /// <exception cref="EtcdHostException"><c>HostPathInvalid</c>: the path of the drop-in or of the KubeletConfiguration is not an
+    /// absolute file path.</exception>
     public static IReadOnlyList<HostStep> KubeletService(KubeletOptions options, KubeletSettings settings)
     {
         RequireFilePath(options.ConfigPath, KubeletOptions.DefaultConfigPath);
@@ -57,8 +60,8 @@ internal static class MemberSteps
         ];
         return
         [
-            // With the default paths, the directory of the kubelet configuration file is in the list twice. Remove duplicates, so that each
-            // directory is reported only once.
+            // The kubelet's files can share a directory, as they do with the default paths. Remove duplicate directories, so that each one
+            // is reported only once.
             .. directories.DistinctBy(d => d.Path),
             .. files,
             new UnitStep(KubeletUnit, [.. files.Select(f => f.Path)], KubeletFiles.IdentifyingArgument(options, settings)),
@@ -96,7 +99,8 @@ internal static class MemberSteps
         };
 
     /// <summary>
-    /// Returns steps that write root-owned files into an existing directory. Keys get mode 0600, and other files get 0644.
+    /// Returns the steps that write root-owned files into an existing directory on a host. Private key files get mode 0600, and all other
+    /// files get mode 0644.
     /// </summary>
     internal static IEnumerable<FileStep> RootFiles(string root, IEnumerable<StagedFile> files) => files.Select(file => new FileStep(
         UnixPath.Join(root, file.RelativePath), file.Content, HostStep.RootOwner, ModeOf(file.RelativePath), root));
@@ -129,7 +133,10 @@ internal static class MemberSteps
             Effect = StepEffect.RestartsEtcd,
         };
 
-    /// <summary>The path to which a stopped member's manifest is moved. The kubelet ignores this path, even after a reboot.</summary>
+    /// <summary>
+    /// The path to which a member's manifest is moved to stop the member. The path is outside the kubelet's manifest folder, so the member
+    /// stays stopped even after a reboot.
+    /// </summary>
     public static string StoppedManifestPath { get; }
         = UnixPath.Join(UnixPath.Parent(EtcdTopology.DefaultManifestDirectory), "etcd.yaml.stopped");
 

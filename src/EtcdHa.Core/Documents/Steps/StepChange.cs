@@ -20,7 +20,7 @@ internal enum StepDifference
 /// <param name="Reason">The reason for the change. Empty if no change is needed.</param>
 internal sealed record StepChange(HostStep Step, string Path, string? Owner, EtcdChange Change, string Reason)
 {
-    /// <summary>Returns the object that is written to the pipeline after the step is applied.</summary>
+    /// <summary>Returns the result object that the cmdlet writes to the pipeline after this change is applied to the host.</summary>
     public EtcdStepResult ToResult() => new()
     {
         Action = Step.Action,
@@ -32,7 +32,10 @@ internal sealed record StepChange(HostStep Step, string Path, string? Owner, Etc
         Sha256 = (Step as FileStep)?.Sha256,
     };
 
-    /// <summary>The backup path, in the same directory, for the file that is replaced. Null if no backup is kept.</summary>
+    /// <summary>
+    /// The path at which the old file is kept after this change replaces it. The backup is in the same directory as the file. Null if no
+    /// backup is kept.
+    /// </summary>
     public string? BackupPath { get; init; }
 
     /// <summary>The ways in which the path differs from its desired state. None for a systemd unit.</summary>
@@ -53,6 +56,7 @@ internal sealed record StepChange(HostStep Step, string Path, string? Owner, Etc
     /// <summary>Formats permission bits in octal, such as <c>0644</c>.</summary>
     internal static string Octal(int mode) => Convert.ToString(mode, 8).PadLeft(4, '0');
 
+    /// <summary>Parses a file mode in octal notation. Returns 0 if the text is not a valid mode.</summary>
     /// <param name="digits">The octal digits, as printed by <c>stat -c %a</c>.</param>
     internal static int FromOctal(string digits)
         => digits.Length is > 0 and <= 5 && digits.All(c => c is >= '0' and <= '7') ? Convert.ToInt32(digits, 8) : 0;

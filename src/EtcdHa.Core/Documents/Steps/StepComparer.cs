@@ -6,6 +6,7 @@ namespace EtcdHa.Core.Documents.Steps;
 /// </summary>
 internal static class StepComparer
 {
+    /// <summary>Compares installation steps with a host's current state, and returns what each step would change.</summary>
     /// <returns>One result per step, including the steps that change nothing.</returns>
     /// <exception cref="EtcdHostException"><c>HostPathTypeMismatch</c>: a path has the wrong type, such as a directory instead of a
     /// file.</exception>
@@ -44,7 +45,8 @@ internal static class StepComparer
         return Change(step, step.Path, HostStep.RootOwner, step.Mode, found, difference);
     }
 
-    // A file that the cmdlet has not generated yet has no hash (sha256 is null), so its content always counts as different.
+    // Compares a desired file or directory with the same path on the host. If the desired file has not been generated yet, sha256 is null,
+    // and the content on the host always counts as different.
     private static StepChange Compare(HostStep step, string desiredPath, string desiredOwner, int mode, HostState state, string? sha256)
     {
         PathState found = state.Paths[desiredPath];

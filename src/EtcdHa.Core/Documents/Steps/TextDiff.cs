@@ -7,7 +7,8 @@ namespace EtcdHa.Core.Documents.Steps;
 /// <summary>The unified diff of two short texts, with three lines of context. Values that look like secrets are hidden.</summary>
 internal static partial class TextDiff
 {
-    // Diff time grows with the product of the two line counts, and a diff above this limit is too long to be useful.
+    // The limit for the old text's line count multiplied by the new text's line count. Above this limit, a diff would be slow to compute
+    // and too long to be useful.
     private const int MaxLinePairs = 4_000_000;
 
     /// <summary>Returns the unified diff of two texts, without file headers. The diff is empty if the texts have the same lines.</summary>
@@ -27,7 +28,8 @@ internal static partial class TextDiff
             .Select(line => line[0] == '@' ? $"{Header(line)}\n" : $"{line[0]}{WithoutSecret(line[1..])}\n"));
     }
 
-    // Corrects the hunk header for an empty text, which starts at line 0 in diff(1) and patch(1), but at line 1 in DiffPlex.
+    // Corrects the line number in a diff's hunk header when one of the texts is empty. The DiffPlex library writes line 1 in that case, but
+    // diff(1) and patch(1) use line 0.
     private static string Header(string line)
         => line.Replace("-1,0 ", "-0,0 ", StringComparison.Ordinal).Replace("+1,0 ", "+0,0 ", StringComparison.Ordinal);
 

@@ -82,8 +82,8 @@ internal sealed class BackupFiles(string snapshotPath)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Ignore a failure to write the marker file. The caller is about to throw a more useful error, which tells the operator where
-            // the snapshot is.
+            // Ignore a failure to write the marker file that protects this temporary backup folder from deletion. The caller is about to
+            // throw a more useful error, which tells the operator where the snapshot is.
         }
     }
 
@@ -142,9 +142,11 @@ internal sealed class BackupFiles(string snapshotPath)
         };
     }
 
-    /// <summary>Records the hash of the encrypted file, so that it can be verified without a key. Does nothing for a snapshot that is not
-    /// part of a backup.</summary>
-    /// <exception cref="EtcdStagingException">The record cannot be written.</exception>
+    /// <summary>
+    /// Saves the SHA-256 hash of the encrypted snapshot in the backup's backup.json. The hash allows the encrypted snapshot to be verified
+    /// without the decryption key. Does nothing if the snapshot is not part of a backup.
+    /// </summary>
+    /// <exception cref="EtcdStagingException">backup.json cannot be written.</exception>
     public void RecordEncrypted()
     {
         if (ReadRecord() is { } backup && File.Exists(EncryptedPath))
@@ -154,8 +156,8 @@ internal sealed class BackupFiles(string snapshotPath)
     }
 
     /// <summary>
-    /// Checks that a backup's data is still what etcd wrote. An encrypted backup must match its recorded hash; without a recorded hash, it
-    /// cannot be verified.
+    /// Checks that a backup's snapshot file is undamaged. An encrypted snapshot is compared with the SHA-256 hash that was saved when the
+    /// snapshot was encrypted. If no hash was saved, the check returns false.
     /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingAccessFailed</c>.</exception>
     public static bool IsIntact(EtcdBackup backup, CancellationToken cancellationToken) => Guard(backup.Path, path =>
@@ -193,7 +195,8 @@ internal sealed class BackupFiles(string snapshotPath)
         return Convert.ToHexString(SHA256.HashData(file)).ToLowerInvariant();
     }
 
-    // Checks whether the encrypted file is long enough to hold the whole snapshot. CMS encryption always makes a file longer.
+    // Checks whether an encrypted snapshot file is longer than the unencrypted snapshot was. Encryption (CMS) always makes a file longer,
+    // so a file that fails this check is incomplete.
     private static bool CanHold(long encryptedLength, EtcdBackup backup) => encryptedLength > backup.Length;
 
     private static bool DeleteFolder(string folder)

@@ -36,8 +36,8 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         bool IsReliable(EtcdBackup backup)
             => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isIntact(backup);
 
-        // Picks one backup to keep for each hour, day or week. If a period has several backups, all but one will be deleted, so their
-        // integrity is checked again and the newest intact backup is kept.
+        // Picks one backup to keep for each hour, day or week. If such a period has several backups, this function checks their integrity
+        // again and picks the newest intact backup. The check is needed because the period's other backups will be deleted.
         IEnumerable<EtcdBackup> NewestOfEach(int count, Func<DateTime, string> period)
             => backups.GroupBy(b => period(b.Time.UtcDateTime)).Take(count).Select(g => g.Count() == 1 ? g.First()
                 : g.FirstOrDefault(IsReliable) ?? g.FirstOrDefault(b => b.IsVerified) ?? g.First());

@@ -45,8 +45,8 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Records the backup schedule in the topology and installs it on the hosts. Each changed host runs its backup service immediately, so
-    /// that the user sees any failure now.
+    /// Saves the backup schedule in the topology, and installs the backup timer on the hosts. Then starts the backup service once on each
+    /// host where something changed, so that the user sees any backup failure immediately.
     /// </summary>
     /// <returns>The topology with the schedule.</returns>
     public async Task<EtcdTopology> RegisterAsync(
@@ -57,7 +57,10 @@ internal sealed class BackupSchedule(ClusterContext context)
         return recorded;
     }
 
-    /// <summary>Removes the timer and the script, but not the backups. The topology keeps its schedule until no host has a timer.</summary>
+    /// <summary>
+    /// Removes the backup timer and the backup script from the members' hosts. Existing backups are kept. The backup schedule is removed
+    /// from the topology only when no host has a backup timer left.
+    /// </summary>
     /// <returns>The updated topology.</returns>
     public async Task<EtcdTopology> UnregisterAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -87,7 +90,10 @@ internal sealed class BackupSchedule(ClusterContext context)
         return context.Topology;
     }
 
-    /// <summary>Copies the schedule of existing timers into the topology. Older topologies did not record a schedule.</summary>
+    /// <summary>
+    /// Reads the backup schedule from the backup timers on the hosts, and adds it to a topology that has no schedule. This is needed
+    /// because older topologies did not record the schedule.
+    /// </summary>
     /// <param name="members">The members whose hosts are queried. A host that does not answer is skipped.</param>
     /// <returns>The topology with the hosts' schedule. It is unchanged if it already has a schedule, or if no host has one.</returns>
     public async Task<EtcdTopology> AdoptAsync(EtcdTopology current, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
@@ -122,8 +128,8 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
 
-        // Take a backup now if no remaining host has a recent one. Only the leader's host takes backups, and that host may have just left
-        // the cluster.
+        // Take a backup now if none of the hosts that are still in the cluster has a recent backup. This can happen because only the etcd
+        // leader's host takes backups, and that host may have just been removed from the cluster.
         using var queryLimit = new CancellationTokenSource(QueryTime);
         EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, queryLimit.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
@@ -135,7 +141,10 @@ internal sealed class BackupSchedule(ClusterContext context)
         return current;
     }
 
-    /// <summary>Takes the first backup of a cluster that was just built or restored. Backups of an earlier cluster do not count.</summary>
+    /// <summary>
+    /// Takes the first backup of a cluster that was just installed or restored. The backup is taken even if the hosts still have recent
+    /// backups of the cluster that ran on them before.
+    /// </summary>
     public Task TakeFirstBackupAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => RunNowAsync(members, FailuresAsWarnings, cancellationToken);
 
@@ -166,8 +175,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         return [.. changed];
     }
 
-    // Starts the backup service on the hosts now. The leader's host goes first, so that the other hosts find its backup and do not take
-    // their own.
+    // Starts the backup service on the given members' hosts immediately. The service starts on the etcd leader's host first. The other
+    // hosts then see that a recent backup exists, and do not take another.
     private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdMember> followers = [];
@@ -189,8 +198,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // Returns the backup status of one host. A backup that is dated in the future, because of a wrong clock, must not hide the backup that
-    // is really the latest.
+    // Returns the backup status of one host, including its latest backup. A backup that a wrong clock dated in the future must not be
+    // reported instead of the backup that was really taken last.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing

@@ -57,8 +57,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
         }, cancellationToken);
 
-        // Sort the backups by revision, not by time: a host's clock may have been wrong, or a recent backup may come from a lagging member.
-        // List each path only once, because hosts may share a backup folder.
+        // Sort each cluster's backups by etcd revision, not by time. The time is unreliable: a host's clock may have been wrong, and a
+        // recent backup may come from a member that lagged behind. Also remove duplicate paths, because several hosts may share one backup
+        // folder.
         string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
         [
@@ -72,8 +73,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // Backups are selected for download by highest revision. Also download the most recent backup, even if its revision is lower,
-        // because a manual restore can reset the cluster to a lower revision.
+        // The backups with the highest etcd revisions are downloaded first. Also download the backup that was taken last, even if its
+        // revision is lower. That backup may hold the current data, because a manual restore can reset the cluster to a lower revision.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -93,9 +94,10 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Skip a backup that was already downloaded. A local backup matches if it has the same cluster ID and time, and at least the
-            // same revision. The time alone is not enough, because its resolution is one second. The local revision may be higher, because
-            // the revision in the host's file name is read before the snapshot is taken.
+            // Skip a backup on the host if the workstation already has a copy. A local backup counts as a copy if it has the same cluster
+            // ID and time, and the same or a higher etcd revision. The revision is compared because two backups can be taken in the same
+            // second. A higher local revision is accepted because the host reads the revision for its file name before it takes the
+            // snapshot.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -255,9 +257,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // Discard this snapshot and try the next member in two cases. First, the snapshot is damaged. Second, the snapshot differs
-                // from the other members' data, the next member is healthy, and at least three members are healthy. Three are needed for a
-                // majority that shows which data is correct.
+                // Discard this snapshot and take one from the next member if this snapshot is damaged. Do the same if its data differs from
+                // the other members' data, but only if the next member is healthy and at least three members are healthy. With fewer than
+                // three, no majority shows which data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))
@@ -319,8 +321,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         Topology = context.Topology,
     };
 
-    // Reads the files from the hosts that are saved with a backup. An unreachable host causes only a warning, so that the backup is still
-    // taken.
+    // Reads the host files that a backup stores along with the snapshot, such as the members' manifests. An unreachable host causes only a
+    // warning, so that the backup is still taken.
     private async Task<HostFiles> ObserveHostsAsync(CancellationToken cancellationToken)
     {
         string caPath = UnixPath.Join(context.Topology.CertificatesDirectory, KubeadmCertificates.CaName + ".crt");

@@ -127,7 +127,7 @@ internal static class EncryptedSnapshot
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or GeneralSecurityException or CryptoException)
         {
-            // The parser's message is omitted, because it may quote the key file.
+            // Do not include the PEM parser's message in the error text, because that message may quote part of the private key file.
             throw new EtcdCertificateException(e, EtcdError.RecipientKeyInvalid, path, "the key is unreadable or the passphrase is wrong")
             {
                 Subject = path,
@@ -183,7 +183,7 @@ internal static class EncryptedSnapshot
 
     private sealed class Passphrase(SecureString? secret) : IPasswordFinder
     {
-        // Returning a plain copy of the passphrase is safe, because PemReader clears the array after use.
+        // Returning the passphrase as an unprotected char array is safe, because the caller (PemReader) clears the array after use.
         public char[]? GetPassword() => secret is null ? null : SecretText.Use(secret, text => text.ToCharArray());
     }
 }

@@ -6,14 +6,18 @@ namespace EtcdHa.Core.Features.Backup;
 /// <summary>The snapshot that a procedure saves in the staging folder before a risky change.</summary>
 internal static class SafetySnapshot
 {
-    /// <summary>Returns the phase that saves a snapshot in the staging folder before a risky change.</summary>
-    /// <param name="apply">Calls <see cref="SaveAsync"/> or <see cref="SaveOrRefuseAsync"/>.</param>
+    /// <summary>
+    /// Returns the phase (a named part of an operation's plan) that saves a snapshot in the staging folder before a risky change.
+    /// </summary>
+    /// <param name="apply">The function that performs the phase. It must call <see cref="SaveAsync"/> or
+    /// <see cref="SaveOrRefuseAsync"/>.</param>
     public static Phase Phase(string id, ClusterContext context, PhaseStep apply) => new(id, "Save and verify a snapshot")
     {
         Pending = Change.OnWorkstation($"write a snapshot to {context.StagingPath}; the newest {SafetySnapshots.Kept} are kept"),
         Apply = apply,
     };
 
+    /// <summary>Saves a snapshot of the cluster in the staging folder, and verifies the snapshot.</summary>
     /// <param name="without">A member that must not be the source of the snapshot, or null to allow any member.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>.</exception>
     public static async Task SaveAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)

@@ -13,14 +13,14 @@ namespace EtcdHa.Core.Features.Backup;
 internal sealed record BootedSnapshot(string Version, EtcdDataHash Hash, long Keys);
 
 /// <summary>
-/// Starts a temporary etcd from a snapshot on a member's host, tests a read and a write, and stops it. The member is not affected: the
-/// binaries are renamed copies of the member's, and run at the lowest CPU and I/O priority. Clients connect through a Unix socket in a
-/// directory that only root can access. The unused peer listener gets a free port on 127.0.0.1 from the kernel.
+/// Tests a snapshot on a member's host: starts a temporary etcd from the snapshot, reads and writes a key, and stops that etcd. The running
+/// member is not affected. The temporary etcd uses renamed copies of the member's binaries, and runs at the lowest CPU and I/O priority. It
+/// serves clients on a Unix socket that only root can access, and listens for peers on a free port of 127.0.0.1.
 /// </summary>
 internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, EtcdMember member)
 {
-    // The free disk space that the snapshot test requires in addition to the snapshot's data. The etcd binaries and the log need 200 MB,
-    // and the rest stays free for other processes.
+    // The free disk space that is needed to start a temporary etcd from a snapshot, in addition to the space for the snapshot's data. The
+    // etcd binaries and the log use 200 MB of this reserve, and the rest stays free for other processes.
     private const long ReserveBytes = 1 << 30;
 
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
@@ -37,8 +37,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         RemoteFile file, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdProcess> running = await session.QueryAsync(EtcdProcess.Query(topology), cancellationToken);
-        // The etcd binary is copied from a running process and will run as root. So trust only the process that has the member's data open:
-        // any user could start a process that merely names the data directory or listens on the member's ports.
+        // The etcd binary is copied from a running process and then run as root, so that process must be trustworthy. Accept only the
+        // process that has the member's database open. A matching command line or port is not enough, because any user could fake those.
         EtcdProcess own = running.FirstOrDefault(p => p.HoldsData)
             ?? throw NotBooted("the host has no running etcd to copy the binaries from");
         try
@@ -59,11 +59,11 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotBootFailed, session.HostName, why) { Subject = member };
 
-    // Returns the script that prepares a host for a snapshot test. The script creates a temporary directory and copies the binaries of the
-    // running etcd into it. They are copied before the snapshot is uploaded, because etcd may exit during the upload and its process ID may
-    // be reused.
-    // If the workstation disconnects, the host deletes the directory 15 minutes after the last write. If the host reboots, the next
-    // snapshot test deletes the directory.
+    // Returns the script that prepares a host for starting a temporary etcd from a snapshot. The script creates a temporary directory and
+    // copies the binaries of the running etcd process into it. This happens before the slow snapshot upload, because by the end of the
+    // upload the process ID could belong to another program.
+    // If the workstation disconnects, the host deletes the directory 15 minutes after the last write to it. If the host reboots, a later
+    // run of this script deletes the directory.
     private string PrepareScript(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
         needed={{(2 * length) + ReserveBytes}}
@@ -89,9 +89,9 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
         """).ReplaceLineEndings("\n");
 
-    // Returns the script that starts a temporary etcd from the snapshot. The script does not use "etcdctl endpoint health", which fails if
-    // the snapshot contains an alarm. It shortens the election timeout, because a single member has no peers to wait for. It waits until
-    // etcd's socket exists, because a client that connects too early loses a full second.
+    // Returns the script that starts a temporary etcd from the snapshot. The script shortens the election timeout, because a single member
+    // has no peers to wait for. The script waits for etcd's socket to exist before it connects, because a failed connection is retried only
+    // after a full second. The script avoids "etcdctl endpoint health", because that command fails if the snapshot contains an alarm.
     private string BootScript(bool hasChecksum) => string.Create(CultureInfo.InvariantCulture, $$"""
         cd -- {{_folder}} || exit
         pid= timeout={{LongTime.TotalSeconds}} skip_hash_check={{(hasChecksum ? "" : "1")}}
@@ -118,8 +118,8 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         }
     }
 
-    // Deletes the snapshot test's directory from the host, even after Ctrl+C. If the host is unreachable, a background job on the host
-    // deletes the directory later.
+    // Deletes the host's temporary directory that holds the uploaded snapshot, even after Ctrl+C. If the host is unreachable, a background
+    // job on the host deletes the directory later.
     private async Task RemoveAsync()
     {
         try

@@ -47,9 +47,9 @@ internal static class SnapshotVerifier
             }
         }
 
-        // Query each member's data hash. Ignore a hash whose compact revision is lower than the snapshot's compact revision, because that
-        // hash includes history that the snapshot lacks. A member returns such a hash if it has just compacted to the queried revision.
-        // etcd reports the compact revision -1 if it has never compacted.
+        // Query each member's data hash at the snapshot's revision. Each hash comes with a compact revision, which is -1 if etcd has never
+        // compacted. If that compact revision is lower than the snapshot's, ignore the hash, because it covers history that the snapshot
+        // lacks. This happens when the member has just compacted to the queried revision.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
         EtcdDataHash[] hashes =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
@@ -102,15 +102,15 @@ internal static class SnapshotVerifier
             Revision = booted.Hash.LatestRevision,
             Keys = booted.Keys,
             DataHash = booted.Hash.Hash,
-            // Expect at least revision 1, because etcd reports revision 1 even if it has never stored a key.
+            // For a snapshot without any keys, expect revision 1, because an etcd that has never stored a key reports revision 1.
             HasSameData = booted.Hash.LatestRevision == Math.Max(1, RevisionOf(snapshot)) && booted.Keys == snapshot.Keys
                 && booted.Hash.Hash == HashOf(snapshot, booted.Hash.CompactRevision, cancellationToken),
             Duration = Stopwatch.GetElapsedTime(start),
         };
     }
 
-    // Returns the hash that an etcd with the snapshot's data would report at its latest revision. A compact revision of -1 means that etcd
-    // has never compacted.
+    // Computes the data hash that etcd would report for the snapshot's latest revision, after a compaction to compactRevision. A
+    // compactRevision of -1 means that etcd has never compacted.
     private static uint? HashOf(EtcdSnapshot snapshot, long compactRevision, CancellationToken cancellationToken)
     {
         if (Math.Max(compactRevision, 0) == (snapshot.CompactRevision ?? 0))

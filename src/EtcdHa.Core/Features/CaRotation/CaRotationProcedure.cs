@@ -91,20 +91,20 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected to etcd")
         {
-            // A CA rotation refuses to start while unknown clients are connected to etcd, because they could lose access. A rollback skips
-            // this early check: it first makes the members trust the old and the new CA again, which restores those clients' access.
+            // Refuse to start a CA rotation while unknown clients are connected to etcd, because they could lose access. Do not refuse to
+            // start a rollback for this reason. A rollback begins by making the members trust both CAs again, which gives those clients
+            // access.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // Copy the old and the new CA certificate to the control plane again. The TrustBoth phase of the rotation already copied them, but
-        // a control plane host that was added to the topology since then has only one of the two.
+        // Copy the old and the new CA certificate to the control plane hosts again. Both were already copied at the start of the CA
+        // rotation. However, a control plane host that was added to the topology after that has only one of the two certificates.
         CopyToControlPlane("copy-both-cas", "Copy the old and the new CA certificate to the control plane", state)
             .When(request.Phase == Reissue && state.IsBeforeSigning),
 
-        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. When a CA rotation is rolled
-        // back, that CA is the old CA. The API servers still trust the old CA unless it was already removed, so a rollback restarts them
-        // only in that case.
+        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. In a rollback, that CA is the
+        // old CA. A rollback therefore needs this restart only if the old CA had already been removed from the API servers.
         RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldCaRemoved)),
         new Phase("keep-old-key", "Save a copy of the old CA's private key on the host that has the key, to allow a rollback")
         {
@@ -140,8 +140,8 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy a CA file that contains only {Target} to the control plane", state),
 
-        // Restart the API servers if the CA that is being replaced has expired. If an earlier attempt to replace that CA was interrupted,
-        // the API servers may still trust only the expired CA.
+        // If the CA that is being replaced has expired, restart the API servers so that they load its replacement. An earlier, interrupted
+        // CA rotation may have left them trusting only the expired CA.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
         CompareData(),
         DeleteOldKey(),

@@ -21,7 +21,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     // How long to wait for the cluster to be healthy before a rotation starts.
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(30);
 
-    // How long to wait until a healthy member accepts client certificates from the CAs that it should trust, and rejects the others.
+    // The timeout for verifying that a healthy member trusts the right CAs. The member must accept client certificates from the expected
+    // CAs, and reject client certificates from the other CAs.
     private static readonly TimeSpan VerificationTimeout = TimeSpan.FromSeconds(15);
 
     private readonly StagingFolder _folder = context.Staging;
@@ -46,8 +47,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return new() { IsCleanupOnly = true };
         }
 
-        // The stages of a CA rotation must run in order. RotationOrder.Of throws if -Phase requests a stage out of order. Check this before
-        // connecting to any control plane host.
+        // Before connecting to any control plane host, check that -Phase requests a stage of the CA rotation that may run next.
+        // RotationOrder.Of throws if the requested stage is out of order.
         EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Phase, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
@@ -89,7 +90,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>Throws if a host trusts an unknown CA, or if a member's certificates could not be reissued later.</summary>
+    /// <summary>
+    /// Checks that the CA can be replaced. Throws if a host trusts a CA that EtcdHa does not know, or if the CA rotation would be unable to
+    /// reissue a member's certificates.
+    /// </summary>
     public async Task RequireReplaceableAsync(RotationState state, CancellationToken cancellationToken)
     {
         if (!state.IsLockedOut)
@@ -110,8 +114,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         : throw new EtcdClusterException(EtcdError.UnknownClientsConnected, context.Topology, string.Join(", ", unknownClients));
 
     /// <summary>
-    /// Checks that the CA rotation can safely start reissuing certificates: the signing CA's key is available, the members trust both CAs,
-    /// and no unknown client would be locked out.
+    /// Checks that the CA rotation can safely start reissuing certificates. The key of the signing CA must be available. The members must
+    /// trust both the old and the new CA. No etcd client that is unknown to EtcdHa may be connected, because that client would lose access.
     /// </summary>
     /// <exception cref="EtcdHaException"><c>CaKeyMissing</c>, <c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToSignAsync(RotationState state, CancellationToken cancellationToken)
@@ -121,8 +125,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // Check for etcd clients that EtcdHa does not know, because the CA rotation would lock them out. A rollback returns to the old CA,
-        // which those clients still trust. So a rollback needs this check only if the old CA was already removed.
+        // Check for etcd clients that EtcdHa does not know, because they would lose access when the CA changes. A rollback skips this check
+        // while the old CA is still trusted, because it returns to the CA that those clients already use.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
@@ -149,7 +153,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    /// <summary>Copies the CA certificate from the hosts to the staging folder. Replacing a CA does not require its key.</summary>
+    /// <summary>
+    /// Copies the current CA certificate from the hosts to the staging folder. The CA's private key is not copied, because the CA can be
+    /// replaced without it.
+    /// </summary>
     public async Task FetchCaAsync(CancellationToken cancellationToken)
     {
         var trusted = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
@@ -238,9 +245,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public Task KeepOldKeyAsync(CancellationToken cancellationToken)
         => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
 
-    /// <summary>
-    /// Writes the CA files that the given phase of the CA rotation requires to the members' hosts, without restarting etcd.
-    /// </summary>
+    /// <summary>Writes the CA files for the given stage of the CA rotation to the members' hosts. Does not restart etcd.</summary>
     public Task PlaceCaAsync(EtcdCaRotationPhase phase, CancellationToken cancellationToken)
     {
         Enter(phase);
@@ -276,8 +281,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Replaces an expired CA and all its certificates on the hosts. The new certificates are not verified here, because the members must
-    /// restart first.
+    /// Replaces an expired CA on the hosts, together with all certificates that it signed. This method does not verify the new
+    /// certificates, because they can be verified only after the members have restarted.
     /// </summary>
     public async Task ReplaceAllAsync(CancellationToken cancellationToken)
     {
@@ -294,8 +299,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         await ForEachAsync((_, session, token) => _oldKey.DeleteAsync(session, token), cancellationToken);
         await OperationRecord.EndAsync(context.Hosts, OperationKind.CaRotation, cancellationToken);
 
-        // Delete the rotation's files in the staging folder last. Once they are gone, running the command again would start a new rotation
-        // instead of finishing this one.
+        // Delete the CA rotation's files from the staging folder only as the last step. Without these files, a repeated command would start
+        // a new rotation instead of finishing the interrupted one.
         await DeleteStagedFiles();
     }
 
@@ -356,16 +361,16 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // Do not count connections from the member's own address as clients. Connections from other members do not appear in
-                    // this list, because they go to the peer port.
+                    // A connection to the client port counts as an etcd client, unless it comes from the member's own address. Other
+                    // members need not be filtered out, because they connect to the peer port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // Check for a running API server process on the member's host. The loop above misses such an API server, because the loop
-                // skips connections from the member's own address.
+                // An API server on the member's own host connects from the member's address, so it was not counted as an etcd client above.
+                // Detect such an API server by its running process instead.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -422,8 +427,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    // Returns, by member name, the certificates that the CA rotation must still replace. These are certificates that the target CA did not
-    // sign, and certificates that differ from the one that etcd serves.
+    // Returns, by member name, the certificates that the CA rotation must still replace. A certificate must be replaced if it was not
+    // signed by the CA that the rotation switches to, or if the running etcd presents a different certificate than the file contains.
     private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;
@@ -442,7 +447,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
 
     private RotationVerifier Verifier(EtcdCaRotationPhase phase) => new(context, phase, _rotation);
 
-    // Reports the results in the order of the topology's members.
+    // Reports each member's CA rotation result, in the order in which the topology lists the members.
     private void Report(IReadOnlyCollection<EtcdCaRotationResult> done)
         => context.Topology.Members.SelectMany(m => done.Where(row => row.Member == m)).ToList().ForEach(context.Events.Detail);
 

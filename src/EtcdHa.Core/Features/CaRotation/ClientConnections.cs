@@ -26,11 +26,14 @@ internal static class ClientConnections
     public static IEnumerable<IPAddress> WorkstationAddresses()
         => NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses).Select(a => a.Address);
 
-    /// <summary>Returns the connected clients that are neither known nor on a loopback address.</summary>
-    /// <param name="seen">The connected client addresses, each with the name of the member.</param>
+    /// <summary>
+    /// Returns the IP addresses of unexpected etcd clients. A client is unexpected if its address is not in <paramref name="known"/> and is
+    /// not a loopback address.
+    /// </summary>
+    /// <param name="seen">The address of each connected client, with the name of the member that the client is connected to.</param>
     /// <param name="known">The addresses of the members, the control plane, the workstation, and the clients that the operator
     /// listed.</param>
-    /// <returns>Each address with the members it is connected to.</returns>
+    /// <returns>Each unexpected address, with the names of the members that it is connected to.</returns>
     public static IReadOnlyList<(IPAddress Address, IReadOnlyList<string> Members)> Unknown(
         IEnumerable<(string Member, IPAddress Address)> seen, IReadOnlySet<IPAddress> known) =>
     [

@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// The backup copy of the old CA's private key that a CA rotation keeps on a host. That host may have the only copy of the key, so the
-/// backup is kept for as long as the rotation can be rolled back.
+/// The backup copy of the old CA's private key, which a CA rotation makes on the host that stores that key. The key may exist nowhere else,
+/// so the backup copy is kept for as long as the rotation can be rolled back.
 /// </summary>
 internal sealed class OldCaKey(EtcdTopology topology)
 {

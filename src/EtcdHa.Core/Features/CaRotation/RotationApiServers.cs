@@ -4,7 +4,10 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>The API servers during a CA rotation. An API server reads the etcd CA file only when it starts.</summary>
+/// <summary>
+/// Restarts and verifies the Kubernetes API servers during a CA rotation. The restart is needed because an API server reads the etcd CA
+/// file only when it starts.
+/// </summary>
 /// <param name="hosts">The control plane hosts, which must already have been inspected.</param>
 internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, ClusterContext context)
 {
@@ -15,7 +18,7 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
     /// <inheritdoc cref="ApiServerRollout.OutageNotice"/>
     public string OutageNotice => Rollout.OutageNotice;
 
-    /// <summary>Warns, before anything is changed, about API servers that would block the rotation.</summary>
+    /// <summary>Warns about API servers that would block the CA rotation. Runs before the rotation changes anything.</summary>
     /// <param name="isEtcdHealthy">Whether etcd is healthy. If not, the API servers are not expected to be ready.</param>
     public async Task WarnAsync(bool isEtcdHealthy, CancellationToken cancellationToken)
     {
@@ -40,8 +43,10 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
         }
     }
 
-    /// <summary>Restarts the API servers that are not running or started before the CA file changed, and verifies all of them. An
-    /// API server that an interrupted run has restarted is only verified.</summary>
+    /// <summary>
+    /// Restarts each API server that is not running, or whose process is older than the last change of the etcd CA file. Then verifies all
+    /// API servers. An API server that an interrupted command has already restarted is not restarted again.
+    /// </summary>
     /// <exception cref="EtcdHostException"><c>ApiServerAvailabilityAtRisk</c>, and the errors of
     /// <see cref="ApiServerHost.RestartAsync"/>.</exception>
     public async Task RestartAsync(string caFile, CancellationToken cancellationToken)

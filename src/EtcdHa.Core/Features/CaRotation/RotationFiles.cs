@@ -11,7 +11,7 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>Reads and writes the CA files on the hosts during a CA rotation.</summary>
 internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder, StagedRotation rotation, OperationLog log)
 {
-    /// <summary>The path of the CA file that a member trusts.</summary>
+    /// <summary>The path, on a member's host, of the file with the CA certificates that etcd trusts.</summary>
     public string MemberCaPath { get; } = UnixPath.Join(topology.CertificatesDirectory, KubeadmCertificates.CaCertificateFile);
 
     /// <summary>The path of the CA file that an API server uses to verify the members.</summary>
@@ -23,8 +23,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         => session.QueryAsync(TextOf(path), cancellationToken);
 
     /// <summary>
-    /// Checks whether the CA that the rotation replaces has expired, according to the host's clock. If no rotation has started yet, checks
-    /// whether all CAs that the member trusts have expired.
+    /// Checks whether the CA that the CA rotation replaces has expired, according to the host's clock. Before a rotation has started, the
+    /// method instead checks whether every certificate in the host's etcd CA file has expired.
     /// </summary>
     public async Task<bool> HasExpiredAsync(HostSession session, CancellationToken cancellationToken)
     {
@@ -38,7 +38,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     }
 
     /// <summary>
-    /// Checks that a host trusts only CAs that the staging folder knows. The rotation would remove any other CA and lock out its clients.
+    /// Checks whether every certificate in a host's CA file is also in the staging folder. A CA rotation would remove any additional CA
+    /// from the file, and clients with certificates from that CA could no longer connect.
     /// </summary>
     public async Task<bool> TrustsOnlyKnownCasAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
@@ -48,8 +49,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     }
 
     /// <summary>
-    /// Compares the CA certificate and key on a member's host with those in the staging folder. The CA key is expected only on the
-    /// topology's caKeyHost. If caKeyHost is not set, the key is expected on the hosts that already have a CA key.
+    /// Compares the CA certificate and CA key on a member's host with the copies in the staging folder. If the topology sets caKeyHost,
+    /// only that member's host should have the CA key. Otherwise, every host that already has a CA key should have it.
     /// </summary>
     public async Task<(HostState State, IReadOnlyList<StepChange> Changes)> CompareAsync(
         EtcdMember member, HostSession session, CancellationToken cancellationToken)

@@ -1,14 +1,17 @@
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>Decides which phases of a CA rotation run, and in which order.</summary>
+/// <summary>
+/// Decides which phases of a CA rotation (TrustBoth, Reissue, RemoveOldCa) have to run, and rejects a phase that is requested out of order.
+/// </summary>
 internal static class RotationOrder
 {
     private static readonly EtcdCaRotationPhase[] All =
         [EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue, EtcdCaRotationPhase.RemoveOldCa];
 
     /// <summary>
-    /// Returns the phases of a CA rotation that have to run. If all phases are requested, an interrupted rotation resumes with the phase
-    /// that was started last. Repeating that phase is safe, because a phase skips work that is already done.
+    /// Returns the phases of a CA rotation (TrustBoth, Reissue, RemoveOldCa) that have to run. If all phases are requested, an interrupted
+    /// rotation resumes by repeating the phase that was started last. Repeating a phase is safe, because each phase skips work that is
+    /// already done.
     /// </summary>
     /// <param name="begun">The phase that was started last, or null if no rotation is in progress.</param>
     /// <param name="isRollback">Whether the rotation is being rolled back.</param>

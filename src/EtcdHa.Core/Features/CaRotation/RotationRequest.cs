@@ -5,7 +5,10 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>The operator's options for a CA rotation.</summary>
 internal sealed record RotationRequest
 {
-    /// <summary>Whether -Undo was given: the old CA signs again, and the new CA is removed.</summary>
+    /// <summary>
+    /// Whether the operator specified -Undo to roll back the CA rotation. A rollback reissues the certificates with the old CA and removes
+    /// the new CA.
+    /// </summary>
     public bool IsRollback { get; init; }
 
     public EtcdCaRotationPhase Phase { get; init; } = EtcdCaRotationPhase.All;
@@ -16,7 +19,8 @@ internal sealed record RotationRequest
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
 
     /// <summary>
-    /// The addresses from -KnownClient: etcd clients, other than the members, that the operator updates for the new CA manually.
+    /// The IP addresses that the operator passed to -KnownClient. They identify etcd clients that the operator will switch to the new CA
+    /// manually.
     /// </summary>
     public IReadOnlyCollection<IPAddress> KnownClients { get; init; } = [];
 }

@@ -5,7 +5,9 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>The progress of a CA rotation, according to the staging folder and the hosts.</summary>
 internal sealed record RotationState
 {
-    /// <summary>The phase of the CA rotation that was started last; null if no rotation is in progress.</summary>
+    /// <summary>
+    /// The most recently started phase of the CA rotation (TrustBoth, Reissue or RemoveOldCa); null if no rotation is in progress.
+    /// </summary>
     public EtcdCaRotationPhase? Begun { get; init; }
 
     /// <summary>Whether the rotation is complete except for deleting the old CA's files from the staging folder.</summary>
@@ -14,7 +16,7 @@ internal sealed record RotationState
     /// <summary>Whether the staging folder has the CA certificate. If not, the certificate must be copied from the hosts.</summary>
     public bool HasStagedCa { get; init; } = true;
 
-    /// <summary>Whether the staging folder has the old CA's key.</summary>
+    /// <summary>Whether the staging folder has the private key of the CA that the CA rotation replaces.</summary>
     public bool HasOldKey { get; init; } = true;
 
     /// <summary>Whether the old CA may already have been removed from a host.</summary>
@@ -26,7 +28,7 @@ internal sealed record RotationState
     /// <summary>Whether the members reject all clients because their CA has expired.</summary>
     public bool IsLockedOut { get; init; }
 
-    /// <summary>Connected clients that are neither in the topology nor named by the operator.</summary>
+    /// <summary>The clients that are connected to etcd, but are neither listed in the topology nor specified with -KnownClient.</summary>
     public IReadOnlyList<string> UnknownClients { get; init; } = [];
 
     public IReadOnlyList<ControlPlaneHost> ControlPlane { get; init; } = [];

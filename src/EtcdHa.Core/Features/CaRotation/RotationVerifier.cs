@@ -6,7 +6,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.CaRotation;
 
-/// <summary>Verifies that members accept or reject client certificates from the two CAs as expected after a rotation phase.</summary>
+/// <summary>
+/// Verifies each stage of a CA rotation, by checking that every member accepts or rejects client certificates from the old CA and from the
+/// new CA as that stage requires.
+/// </summary>
 internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPhase phase, StagedRotation rotation) : IDisposable
 {
     private readonly CaProbes _probes = Probes(phase, context.Topology, rotation, context.Hosts);
@@ -50,9 +53,10 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     public void Dispose() => _probes.Dispose();
 
-    // Returns whether a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation. After TrustBoth, the
-    // member must accept both CAs. After Reissue, it must accept the CA that is kept; the second CA is not evaluated, because in a rollback
-    // some members may never have trusted it. After RemoveOldCa, the member must accept only the CA that is kept.
+    // Returns whether a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation. The target CA is the CA
+    // that remains when the rotation ends. After the TrustBoth stage, the member must accept both the old and the new CA. After the Reissue
+    // stage, it must accept the target CA; the other CA is ignored, because in a rollback some members may never have trusted it. After the
+    // RemoveOldCa stage, the member must accept only the target CA.
     private bool IsUnexpected(EtcdCaProbe probe) => phase switch
     {
         EtcdCaRotationPhase.TrustBoth => !probe.IsAccepted,
@@ -60,8 +64,9 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
         _ => probe.IsAccepted != probe.IsTargetCa,
     };
 
-    // From the Reissue phase on, the test connections trust only the CA that the rotation keeps. A successful connection then also proves
-    // that this CA signed the member's certificate.
+    // Creates the test connections that verify a phase of a CA rotation. After the members' certificates are reissued, the connections
+    // trust only the CA that remains when the rotation ends. A successful connection then also proves that this CA signed the member's
+    // certificate.
     private static CaProbes Probes(EtcdCaRotationPhase phase, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts)
     {
         string trust = phase == EtcdCaRotationPhase.TrustBoth ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;

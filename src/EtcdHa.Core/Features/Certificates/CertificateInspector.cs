@@ -7,18 +7,19 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Certificates;
 
-/// <summary>Inspects the certificate files on one host, and the certificates that its member serves.</summary>
-/// <param name="limit">Stops the inspection. The results collected so far are still reported.</param>
+/// <summary>Inspects the certificate files on one host, and the certificates that etcd on that host presents in TLS handshakes.</summary>
+/// <param name="limit">A cancellation token that stops the inspection. Certificates that were found before the cancellation are still
+/// reported.</param>
 internal sealed class CertificateInspector(ISshConnector connector, CertificateReview review, OperationLog log, CancellationToken limit)
 {
     /// <summary>
-    /// Reports the certificates that are stored on a member's host, and those that the member presents on its ports. If one of these two
-    /// sources is unreachable, the other is still reported.
+    /// Reports a member's certificates from two sources: the files on its host, and TLS handshakes with its etcd ports. If one source is
+    /// unreachable, the certificates from the other source are still reported.
     /// </summary>
-    /// <param name="place">A template that is copied for each result. It contains the member and the values that all its certificates
-    /// share.</param>
+    /// <param name="place">A template for the results. It holds the values that all results have in common, such as the member.</param>
     /// <param name="host">Resolves the SSH target of the member's host.</param>
-    /// <param name="directFirst">Whether to try a direct connection to the ports first. If false, only SSH is used.</param>
+    /// <param name="directFirst">Whether to first try connecting to the etcd ports directly. If false, the ports are reached only through
+    /// SSH.</param>
     /// <exception cref="EtcdHaException">The host could not be inspected.</exception>
     public async Task InspectMemberAsync(
         EtcdCertificateStatus place, Func<ResolvedSshTarget> host, bool directFirst, Action<EtcdCertificateStatus> found)
@@ -41,7 +42,7 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
         }
     }
 
-    /// <summary>Reports the certificate files that an API server uses to connect to etcd.</summary>
+    /// <summary>Reports the status of the certificate files on a control plane host that the API server uses to connect to etcd.</summary>
     /// <exception cref="EtcdHaException">The host could not be inspected.</exception>
     public async Task InspectApiServerAsync(EtcdCertificateStatus place, ResolvedSshTarget target, Action<EtcdCertificateStatus> found)
     {

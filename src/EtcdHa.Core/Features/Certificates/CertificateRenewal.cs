@@ -15,28 +15,30 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>
-/// Renews the leaf certificates of running members without a restart, because etcd rereads the files for each connection. New keys and
-/// certificates are created in the staging folder, copied to the host together, and verified against what the member serves. If the staging
-/// folder held no member keys before, disposing the instance deletes the new keys from it.
+/// Renews the leaf certificates of running members. No restart is needed, because etcd rereads its certificate files for each connection.
+/// This class creates new keys and certificates in the staging folder and copies them to the member's host. It then verifies that the
+/// member presents the new certificates. If the staging folder held no member keys before the renewal, <see cref="Dispose"/> deletes the
+/// new keys from the staging folder.
 /// </summary>
 internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 {
-    // How long to wait, after a member's certificate files are replaced, for the member to present its new certificate and for the other
-    // members to accept its new peer certificate. After this time, the renewal fails.
+    // The timeout for verifying a member's renewed certificates. Within this time, the member must present its new certificate, and the
+    // other members must accept its new peer certificate. Otherwise the renewal fails.
     private static readonly TimeSpan ServedTimeout = TimeSpan.FromSeconds(3);
 
-    // The timeout for one request, including an SSH login.
+    // The timeout for one network request during a certificate renewal. It includes the time for an SSH login.
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. One member without keys
-    // is enough to make this true. The keys of the other members may be leftovers of an interrupted renewal.
+    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. The value is true even if
+    // only one member's keys are missing, because the other members' keys may be leftovers of an interrupted renewal.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
     /// <summary>
-    /// Whether the topology was edited for this renewal. If so, the staging folder and the hosts' kubeadm configuration are updated too.
+    /// Whether the topology was edited for this certificate renewal. If so, the renewal also applies the edited topology to the staging
+    /// folder and to the kubeadm configuration on the hosts.
     /// </summary>
     public bool IsTopologyNew { get; init; }
 
@@ -44,9 +46,11 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
 
     private HealthProbe Probe => field ??= context.Ssh.ProbeFor(context.Topology);
 
-    /// <summary>Inspects the members and their hosts, and throws if the renewal could not succeed. Changes nothing.</summary>
-    /// <param name="names">kubeadm's base names of the certificates to consider.</param>
-    /// <param name="within">Selects only certificates that are invalid or expire within this time. Null selects all.</param>
+    /// <summary>
+    /// Inspects the members and their hosts before a certificate renewal, and throws if the renewal cannot succeed. Changes nothing.
+    /// </summary>
+    /// <param name="names">The certificates to consider for renewal, named as kubeadm names their files but without the extension.</param>
+    /// <param name="within">If set, a certificate is selected for renewal only if it is invalid or expires within this time.</param>
     /// <param name="mustSign">Whether the CA key must already be in the staging folder.</param>
     /// <exception cref="HostsFailedException">A host is unreachable or fails a check.</exception>
     /// <exception cref="EtcdCertificateException">The CA has expired, is not a valid CA, or has no key.</exception>
@@ -70,9 +74,12 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         return [.. members.Select(m => found[m.Name])];
     }
 
-    /// <summary>Renews one member at a time, and stops at the first failure.</summary>
-    /// <param name="renewed">Receives each renewed certificate after its verification.</param>
-    /// <exception cref="HostsFailedException">A member failed. The failure and the skipped members have already been reported.</exception>
+    /// <summary>
+    /// Renews the certificates of the given members, one member at a time. Stops at the first member whose renewal fails.
+    /// </summary>
+    /// <param name="renewed">Called for each renewed certificate after the certificate has been verified.</param>
+    /// <exception cref="HostsFailedException">A member's renewal failed. The failure and the skipped members have already been
+    /// reported.</exception>
     public async Task RenewAllAsync(
         IReadOnlyList<MemberRenewal> renewals, Action<EtcdCertificateRenewal> renewed, CancellationToken cancellationToken)
     {
@@ -146,7 +153,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         {
             context.Log.Warning($"{member}: the new certificates were installed but not verified, because etcd is not running.");
 
-            // etcd may have been crashing because of the old certificates, so clear the kubelet's crash back-off to start it sooner.
+            // The old certificates may have made etcd crash repeatedly. Clear the kubelet's CrashLoopBackOff delay, so that etcd starts
+            // sooner with the new certificates.
             await new CrashBackOff(context.Topology, context.Hosts, context.Log, context.Clock).ClearAsync(member, cancellationToken);
         }
 
@@ -164,8 +172,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Deletes the new private keys from the staging folder after they were copied to the hosts. Does nothing if the folder already held
-    /// the members' keys before the renewal.
+    /// Deletes the renewed private keys from the staging folder, for each member whose host has received its keys. Deletes nothing if the
+    /// staging folder already held the members' private keys before the certificate renewal.
     /// </summary>
     public void Dispose()
     {
@@ -232,13 +240,15 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private static bool NeedsRenewal(EtcdCertificateStatus[] files, string name) => files.First(f => f.Name == name).Findings
         .Any(f => f.State is not (EtcdCertificateState.CaExpiresFirst or EtcdCertificateState.MultipleCas));
 
-    // Checks that the externally signed certificates are complete and valid, and that at least one is not on the host yet.
+    // Checks whether the staging folder has all of a member's certificates from an external CA, and whether they are valid. At least one of
+    // these certificates must also be new to the member's host.
     private bool IsImported(EtcdMember member, EtcdCertificateStatus[] files)
         => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
-    // Checks whether the staging folder has a new certificate for a member's host. A staged certificate is new if it differs from the
-    // host's certificate and is not older. The age matters because another workstation may have renewed the host's certificate.
+    // Checks whether a certificate in the staging folder is new to the member's host. It is new if it differs from the certificate on the
+    // host and is not older than that certificate. The host can have the more recent certificate if it was renewed from another
+    // workstation.
     private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
@@ -261,8 +271,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    // Open peer connections survive a certificate change, so a rejected peer certificate would go unnoticed until the next restart. Test
-    // the certificate from the member's host, because etcd also checks a peer's source address.
+    // Throws unless the other members accept a member's new peer certificate. Existing peer connections stay open after a certificate
+    // change, so a rejected certificate would otherwise go unnoticed until etcd restarts. The test connections start on the member's host,
+    // because etcd also checks the source IP address of a peer connection.
     private async Task RequirePeersAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         const string Name = KubeadmCertificates.PeerName;
@@ -319,7 +330,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         }
     }
 
-    // etcd checks a peer's source address against the SANs of the peer's certificate (listener_tls.go).
+    // Throws if a source IP address of the member's peer connections is missing from the SANs of its peer certificate. etcd rejects a peer
+    // connection from such an address (listener_tls.go).
     private void RequireSourceAddressesInSans(EtcdMember member, IReadOnlyList<string> sources)
     {
         CertificateProfile peer = KubeadmCertificates.LeafOf(context.Topology, member, KubeadmCertificates.PeerName);
@@ -345,8 +357,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    // Returns the client credentials for verifying a member after a certificate renewal. Uses the healthcheck client certificate if it was
-    // just renewed. Otherwise, issues a temporary certificate if possible, because the healthcheck client certificate may have expired.
+    // Returns the client credentials with which EtcdHa queries a member after a certificate renewal. If the renewal included the member's
+    // healthcheck-client certificate, that certificate is used. If not, that certificate may have expired, so a temporary client
+    // certificate is issued where possible.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
@@ -356,8 +369,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 
-    // Installs the new files on the host, each key before its certificate. One script renames all files into place and is not interrupted
-    // between the renames.
+    // Installs a member's renewed keys and certificates on its host, each key before its certificate. A single script renames all the files
+    // into place, so that the installation is not interrupted between two files.
     private async Task PlaceAsync(HostSession session, MemberRenewal renewal, CancellationToken cancellationToken)
     {
         EtcdMember member = renewal.Member;
@@ -380,8 +393,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
-        // Require the member to answer after the renewal only if it answered before, or if its server certificate was renewed. Otherwise,
-        // the member may still have an expired server certificate, which makes every query fail.
+        // A member with an expired server certificate fails every query. Therefore, expect the member to answer queries after the renewal
+        // only in two cases: its server certificate was renewed, or it already answered before the renewal.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);

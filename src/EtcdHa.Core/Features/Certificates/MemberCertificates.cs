@@ -7,10 +7,11 @@ namespace EtcdHa.Core.Features.Certificates;
 internal static class MemberCertificates
 {
     /// <summary>
-    /// Returns one result for each certificate file on a member's host, and one for each certificate that the member presented in a TLS
-    /// handshake. A file's result also shows whether the member presented a different certificate.
+    /// Returns the status of each certificate file on a member's host, and of each certificate that the member presented in a TLS
+    /// handshake. The status of a file also shows whether the presented certificate differs from that file.
     /// </summary>
-    /// <param name="place">A template for the results, with the values that all of the member's certificates share.</param>
+    /// <param name="place">A status object with the values that all of the member's certificates share. Each returned status starts as a
+    /// copy of this object.</param>
     /// <param name="files">The certificate files on the host, or null if the host could not be inspected.</param>
     /// <param name="shown">The certificates that the member's ports presented.</param>
     public static IEnumerable<EtcdCertificateStatus> Join(

@@ -21,8 +21,8 @@ internal enum RenewalSource
     Imported,
 
     /// <summary>
-    /// The new certificates must be signed by an external CA, which has not happened yet. EtcdHa can only create the private keys and
-    /// signing requests.
+    /// An external CA must sign the new certificates, but has not signed them yet. Until then, EtcdHa can only create the private keys and
+    /// the certificate signing requests.
     /// </summary>
     Requests,
 }

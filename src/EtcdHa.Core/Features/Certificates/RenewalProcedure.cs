@@ -24,7 +24,9 @@ internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOn
 
     public EtcdMember[] MembersOf(EtcdTopology topology) => [.. topology.Members.Where(m => Members.Any(chosen => chosen.Name == m.Name))];
 
-    /// <summary>Returns the topology with the key algorithm and the SANs of this request.</summary>
+    /// <summary>
+    /// Returns a copy of the topology that includes the key algorithm and the additional SANs that the operator requested for the renewal.
+    /// </summary>
     public EtcdTopology ApplyTo(EtcdTopology topology)
     {
         topology = KeyAlgorithm is { } algorithm ? topology.WithKeyAlgorithm(algorithm) : topology;
@@ -167,7 +169,8 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
             + "signing requests, import the certificates with Import-EtcdCertificate, and run Update-EtcdCertificate again.");
     }
 
-    // A failure on one host does not stop the renewal on the other hosts.
+    // Renews the API server's etcd client certificate on each control plane host. A failure on one host does not stop the renewal on the
+    // other hosts.
     private async Task RenewControlPlaneAsync(IEnumerable<ControlPlaneHost> hosts, CancellationToken cancellationToken)
     {
         foreach (ControlPlaneHost host in hosts)

@@ -8,8 +8,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>
-/// Reads the certificates that a member presents on its client and peer ports. Connects directly from the workstation, and falls back to an
-/// SSH tunnel through the member's host.
+/// Reads the TLS certificates that a member presents on its client and peer ports. Connects directly from the workstation, and uses an SSH
+/// tunnel through the member's host if the direct connection fails.
 /// </summary>
 /// <param name="directFirst">Whether to try a direct connection first. If false, only SSH is used.</param>
 internal sealed class ServedCertificates(ISshConnector connector, bool directFirst)
@@ -65,7 +65,8 @@ internal sealed class ServedCertificates(ISshConnector connector, bool directFir
     }
 }
 
-/// <param name="Name">kubeadm's base name of the certificate.</param>
+/// <summary>The result of reading the TLS certificate that one port of a member presents.</summary>
+/// <param name="Name">kubeadm's name for the certificate, such as <c>etcd/peer</c>.</param>
 /// <param name="From">The SSH target that tunneled the connection, or null for a direct connection.</param>
 /// <param name="Pem">The certificate that the port presented, or null if it presented none.</param>
 /// <param name="Problem">The reason why no certificate could be read.</param>

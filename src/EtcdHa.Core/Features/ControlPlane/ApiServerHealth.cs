@@ -8,11 +8,12 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <summary>Checks an API server's /readyz endpoint. An API server is ready only while it can reach etcd.</summary>
 internal static class ApiServerHealth
 {
-    /// <param name="connect">Connects to the API server's host. The request is sent from that host, so the server certificate is not
-    /// validated.</param>
-    /// <param name="unauthorized">Called if the API server accepts no anonymous requests, so that its readiness is unknown.</param>
-    /// <returns>The problem, or null if the API server is ready or rejects anonymous requests with 401. An API server that has just started
-    /// answers 403, which counts as not ready.</returns>
+    /// <summary>Checks whether an API server is ready, by requesting its /readyz endpoint.</summary>
+    /// <param name="connect">Opens an SSH connection to the API server's host. The API server's certificate is not validated, because the
+    /// request is sent from the API server's own host.</param>
+    /// <param name="unauthorized">Called if the API server rejects anonymous requests, in which case its readiness is unknown.</param>
+    /// <returns>The reason why the API server is not ready. Null if it is ready, or if it rejects anonymous requests with HTTP 401. HTTP
+    /// 403 counts as not ready, because an API server that has just started returns 403.</returns>
     public static async Task<string?> ProblemAsync(
         Func<CancellationToken, Task<ISshTransport>> connect, Uri url, CancellationToken cancellationToken, Action? unauthorized = null)
     {

@@ -21,7 +21,8 @@ internal sealed class ApiServerHost(
     HostSession session, Func<CancellationToken, Task<ISshTransport>> connect, TimeSpan timeout, OperationLog log, TimeProvider clock)
     : IApiServer
 {
-    // A kubelet starts a changed static pod within a few seconds of the old pod's exit.
+    // How long the kubelet is given to start the new API server pod. A kubelet normally starts a changed static pod within a few seconds
+    // after the old pod has exited.
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan KubeletRestartTime = TimeSpan.FromSeconds(60);
 
@@ -31,7 +32,7 @@ internal sealed class ApiServerHost(
 
     public string HostName => session.HostName;
 
-    /// <summary>The state of the host's API server, as <see cref="InspectAsync"/> last read it.</summary>
+    /// <summary>The state of the API server on this host. <see cref="InspectAsync"/> reads the state and updates this property.</summary>
     public HostApiServer Found
     {
         get => _found ?? throw new InvalidOperationException($"{HostName} has not been inspected.");
@@ -104,8 +105,9 @@ internal sealed class ApiServerHost(
     public EtcdHostException RestartTimeout(string why)
         => new(EtcdError.ApiServerRestartTimeout, HostName, timeout.TotalSeconds, why) { Subject = HostName };
 
+    /// <summary>Replaces the API server's static pod manifest on the host.</summary>
     /// <param name="keepsCopy">Whether to keep a copy of the old manifest. The copy is stored outside the manifests directory, because the
-    /// kubelet would run it too.</param>
+    /// kubelet runs every manifest in that directory.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerManifestChanged</c>.</exception>
     public async Task<EtcdStepResult[]> ReplaceManifestAsync(string old, string text, bool keepsCopy, CancellationToken cancellationToken)
     {
@@ -169,9 +171,8 @@ internal sealed class ApiServerHost(
         return why;
     }
 
-    // Restarts the kubelet when it fails to start the new API server pod. This happens if the kubelet has never reached an API server: the
-    // kubelet then does not delete the old pod, and the new static pod waits forever. After a restart, the kubelet has forgotten the old
-    // pod and its CrashLoopBackOff delay.
+    // Restarts a kubelet that does not start the new API server pod. A kubelet that has never reached an API server does not delete the old
+    // pod, so the new pod waits forever. The restart makes the kubelet forget the old pod and that pod's CrashLoopBackOff delay.
     private async Task RestartKubeletAsync(CancellationToken cancellationToken)
     {
         log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");
@@ -183,7 +184,8 @@ internal sealed class ApiServerHost(
         }
         catch (EtcdHaException e)
         {
-            // Only warn, so that the caller can keep waiting and can still roll back.
+            // Report the failed kubelet restart as a warning instead of throwing. The caller can then keep waiting for the API server, and
+            // can still roll back its change.
             log.Warning($"{HostName}: the kubelet could not be restarted. Run 'sudo systemctl restart kubelet' there. {e.Message}");
         }
     }

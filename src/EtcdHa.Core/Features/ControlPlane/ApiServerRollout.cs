@@ -2,7 +2,7 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>An API server that takes part in a rollout.</summary>
+/// <summary>A Kubernetes API server that <see cref="ApiServerRollout"/> can change or restart.</summary>
 internal interface IApiServer
 {
     string HostName { get; }
@@ -25,9 +25,9 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
     /// <summary>
-    /// Restarts all given API servers one at a time, even if no other API server is ready. API servers that are not ready go first. If an
-    /// API server was ready before its restart and does not recover, the remaining API servers are skipped. Other failures do not stop the
-    /// rollout.
+    /// Restarts the given API servers one at a time, starting with those that are not ready. An API server is restarted even if it is the
+    /// only ready one. If an API server was ready before its restart and is not ready afterwards, the remaining API servers are skipped. If
+    /// an API server was already not ready, its failure does not stop the remaining restarts.
     /// </summary>
     /// <param name="restart">Restarts an API server. Throws unless the API server is ready afterwards.</param>
     /// <returns>The restarts that failed.</returns>
@@ -57,8 +57,10 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         return failures;
     }
 
-    /// <summary>Applies a change to each chosen API server, starting with those that are not ready. Stops at the first failure.</summary>
-    /// <param name="needsOther">Whether another API server must be ready before <paramref name="apply"/> restarts this one.</param>
+    /// <summary>
+    /// Applies a change to the given API servers one at a time, starting with those that are not ready. Stops at the first failure.
+    /// </summary>
+    /// <param name="needsOther">Returns true for an API server that may be changed only while another API server is ready.</param>
     /// <param name="apply">Changes an API server. Throws unless the API server is ready afterwards.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerAvailabilityAtRisk</c>.</exception>
     public async Task RunAsync<T>(

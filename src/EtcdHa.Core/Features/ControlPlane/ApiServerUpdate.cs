@@ -8,10 +8,12 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Points the API server on one control plane host at the topology's members. The manifest is replaced only after every member has accepted
-/// the API server's client certificate from that host. If the API server does not recover, the old manifest is restored.
+/// Configures the API server on one control plane host to use the topology's etcd members. First, every member is queried from that host
+/// with the API server's client certificate. The API server's manifest is replaced only if all members accept the certificate. If the API
+/// server does not become ready again, its old manifest is restored.
 /// </summary>
-/// <param name="client">Copies the API server's client certificate. Its session identifies the host to change.</param>
+/// <param name="client">The object that copies the API server's client certificate to the control plane host. It also provides the SSH
+/// session to that host.</param>
 /// <param name="server">The API server on that host.</param>
 internal sealed class ApiServerUpdate(
     EtcdTopology topology, string stagingPath, ClientRenewal client, ApiServerHost server, OperationLog log) : IApiServer
@@ -34,8 +36,8 @@ internal sealed class ApiServerUpdate(
     /// <summary>Whether the etcd endpoints in the API server's manifest differ from the members' client URLs.</summary>
     public bool IsDue => _desired != Found.Text;
 
-    /// <summary>Inspects the host. Changes nothing.</summary>
-    /// <param name="mayBeOthers">Whether to accept an API server that currently uses none of the members.</param>
+    /// <summary>Inspects the API server and its etcd client files on the control plane host. Changes nothing.</summary>
+    /// <param name="mayBeOthers">Whether to accept an API server whose etcd endpoints include none of the topology's members.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerNotFound</c>, <c>ApiServerCertificatePathMismatch</c>,
     /// <c>ApiServerUsesOtherEtcd</c>, <c>ApiServerManifestUnsupported</c>, <c>ApiServerKubeletStopped</c>.</exception>
     public async Task ObserveAsync(bool mayBeOthers, CancellationToken cancellationToken)
@@ -65,21 +67,27 @@ internal sealed class ApiServerUpdate(
 
     public Task<bool?> IsReadyAsync(CancellationToken cancellationToken) => server.IsReadyAsync(cancellationToken);
 
-    /// <summary>Queries every member from the host with the API server's client certificate. Changes nothing.</summary>
+    /// <summary>
+    /// Checks that the API server can use the etcd members, by querying each member from the control plane host with the API server's
+    /// client certificate. Changes nothing.
+    /// </summary>
     /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>.</exception>
     public async Task<StagedClient> RequireServedAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = client.ClientOf(member);
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
-        // Normally the API server must be able to use every etcd member. If it is only restarted with unchanged endpoints, one healthy
-        // member is enough. This exception is needed after a restore, when a lost member may not have been repaired yet.
+        // Normally, every etcd member must accept the API server's connection. One healthy member is enough if the API server is only
+        // restarted and its etcd endpoints do not change. Such a restart follows a restore, when a lost member may not have been repaired
+        // yet.
         return DescribeUnusableMembers(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
             ? throw Refused(EtcdError.ApiServerEndpointCheckFailed, unserved)
             : staged;
     }
 
-    /// <summary>Updates the client files and the manifest if they differ, and waits until the API server is ready.</summary>
+    /// <summary>
+    /// Updates the API server's etcd certificate files and its manifest if they are outdated. Then waits until the API server is ready.
+    /// </summary>
     /// <param name="member">The member whose API server client certificate is used.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>: a member would not serve the API server, and nothing was
     /// changed. <c>ApiServerManifestChanged</c>, <c>ApiServerRestartTimeout</c>.</exception>

@@ -39,8 +39,9 @@ internal static class ClientFilesCopier
         };
     }
 
+    /// <summary>Copies the API server's etcd client files to a control plane host.</summary>
     /// <param name="files">The files to copy. The CA certificate must be first.</param>
-    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA.</exception>
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StagedFile> files, string certificatesDirectory, bool replaceCa,
         StepTools tools, CancellationToken cancellationToken)
@@ -53,9 +54,9 @@ internal static class ClientFilesCopier
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
-    // Throws if the staging folder is outdated, which shows in a newer etcd client certificate on the control plane host. The general check
-    // for an outdated staging folder misses this case, because it inspects only the etcd hosts. A certificate that the staging folder also
-    // has, for any member, is always accepted.
+    // Throws if the control plane host has a newer etcd client certificate than the staging folder, which means that the staging folder is
+    // outdated. The usual check for an outdated staging folder inspects only the etcd hosts, so it misses this case. Does not throw if the
+    // host's certificate is in the staging folder under any member's name.
     private static async Task RefuseOlderAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {

@@ -20,7 +20,9 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
 {
     private readonly object _recording = new();
 
-    /// <summary>Whether to replace a different etcd CA certificate on a host.</summary>
+    /// <summary>
+    /// Whether to overwrite the etcd CA certificate on a control plane host if it differs from the CA certificate in the staging folder.
+    /// </summary>
     public bool ReplacesCa { get; init; }
 
     private IReadOnlyList<EtcdSshTarget> Hosts => given ?? Topology.ControlPlaneHosts();
@@ -60,7 +62,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
                 async (_, _) => results[i] = await CopyAsync(host, target, token), token);
         });
 
-        // Give the result of every host the same topology, so that the next cmdlet in the pipeline treats the results as one cluster.
+        // Put the same topology into the result object of every control plane host. If the topologies differed, the next cmdlet in the
+        // pipeline would treat the results as different clusters.
         Topology = With(Topology, Hosts);
         results.OfType<EtcdClientFiles>().ToList().ForEach(files => Context.Events.Detail(files with { Topology = Topology }));
     }
@@ -69,8 +72,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         Context.Events.Verbose($"connecting to {target.ToPath()}");
 
-        // Track success separately for each host (HostRun), and write that outcome to the host's journal. The outcome of the whole command
-        // cannot be used, because it is not yet known when the host's session closes.
+        // Give each host its own HostRun, so that the host's journal records whether the copy to that host succeeded. The journal cannot
+        // record the outcome of the whole command, because the connection to the host closes before that outcome is known.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
@@ -92,8 +95,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDirectory = directory };
 
-        // Keep the topology's existing entry for a control plane host, unless the operator passed the hosts as a parameter. Overwriting the
-        // entry would lose any relative paths in its SSH settings.
+        // If the topology already lists a control plane host, keep that entry, because overwriting it would lose any relative paths in its
+        // SSH settings. Overwrite the entry only if the operator named the hosts in a cmdlet parameter.
         return copy.WithControlPlaneHosts(hosts.Where(h => given is not null || copy.FindControlPlaneHost(h) is null));
     }
 

@@ -27,12 +27,15 @@ internal sealed class ClientRenewal(
 
     private string Directory => topology.ControlPlaneCertificatesDirectory;
 
-    /// <summary>Checks whether the certificate that <see cref="ObserveAsync"/> found is invalid or expires within the given time.</summary>
+    /// <summary>
+    /// Checks whether the API server's etcd client certificate needs renewal, because it is invalid or expires within the given time. Call
+    /// <see cref="ObserveAsync"/> first.
+    /// </summary>
     public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
 
     /// <summary>Inspects the API server's etcd client certificate files on the control plane host. Changes nothing.</summary>
-    /// <param name="mustBeOurs">Whether to throw if the API server reads its certificates from different paths than this class writes
-    /// to.</param>
+    /// <param name="mustBeOurs">Whether to throw if the API server reads its etcd certificates from paths other than those that EtcdHa
+    /// would write the renewed files to.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
     {
@@ -87,15 +90,15 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Copies the API server's etcd client files to the control plane host if they are missing or different there. If the staging folder
-    /// has no client key, a valid certificate on the host is kept, to avoid issuing a new one needlessly.
+    /// Copies the API server's etcd client files to the control plane host if they are missing or different there. Exception: if the
+    /// staging folder lacks the client's private key and the host's client certificate is valid, the host keeps its certificate and key.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use
-    /// another etcd cluster.</exception>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use another
+    /// etcd cluster.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        // If the staging folder has no client key and the host's client certificate is valid, keep that certificate. Still pass the CA file
-        // to the copier, which fails if the host trusts a different CA than the members do.
+        // If the staging folder lacks the client's private key and the host's client certificate is valid, keep the host's certificate. In
+        // that case, copy only the CA file; the copy fails if the host trusts a different CA than the members do.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
             session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),
@@ -103,8 +106,8 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Returns a member's API server client certificate from the staging folder. If the folder does not have the certificate's private key,
-    /// issues a new certificate for the control plane host instead.
+    /// Returns a member's apiserver-etcd-client certificate from the staging folder. If the staging folder does not have that certificate's
+    /// private key, issues and returns a new client certificate for the control plane host.
     /// </summary>
     public StagedClient ClientOf(EtcdMember member)
         => IsStaged(member) ? StagedMember.ReadClient(stagingPath, topology, member, clock.GetUtcNow()) : Issue(member);

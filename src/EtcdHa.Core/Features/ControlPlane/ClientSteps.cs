@@ -15,8 +15,9 @@ internal static class ClientSteps
     }
 
     /// <summary>
-    /// Returns the steps that write the files, owned by root: the key with mode 0600, the certificates with 0644. Existing directories keep
-    /// their modes, because on a control plane host they belong to kubeadm.
+    /// Returns the steps that write the API server's etcd client files to a control plane host. The files are owned by root; the private
+    /// key gets mode 0600, and the certificates get 0644. The modes of existing directories are not changed, because kubeadm manages those
+    /// directories.
     /// </summary>
     public static IReadOnlyList<HostStep> Files(string certificatesDirectory, IReadOnlyList<StagedFile> files) =>
     [

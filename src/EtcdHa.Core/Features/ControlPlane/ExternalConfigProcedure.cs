@@ -4,8 +4,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <param name="Servers">The API servers, each with the member whose client certificate it gets.</param>
-/// <param name="Kubeadm">kubeadm's ClusterConfiguration; null if no host can read it.</param>
+/// <summary>The control plane's configuration, as observed before its etcd endpoints are updated.</summary>
+/// <param name="Servers">Maps each API server to an etcd member. The API server gets the client certificate that was issued for that
+/// member.</param>
+/// <param name="Kubeadm">The ClusterConfiguration in the kubeadm-config ConfigMap; null if no control plane host can read it.</param>
 internal sealed record ExternalConfigState(IReadOnlyDictionary<ApiServerUpdate, EtcdMember> Servers, KubeadmConfigUpdate? Kubeadm);
 
 /// <summary>Sets the etcd endpoints of the API servers and of kubeadm's ClusterConfiguration to the members of the topology.</summary>
@@ -94,7 +96,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
     {
         Context.Events.Progress(null, $"Updating the API server on {server.HostName}");
 
-        // Inspect the host again, because updating the previous API servers may have taken minutes.
+        // Inspect this API server's host again. The API servers are updated one at a time, so the first inspection may be minutes old.
         await server.ObserveAsync(MayReplaceOtherEtcd, cancellationToken);
         Context.Events.Detail(await server.RunAsync(member, cancellationToken));
     }

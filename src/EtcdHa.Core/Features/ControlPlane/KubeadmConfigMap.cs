@@ -21,7 +21,10 @@ internal sealed class KubeadmConfigMap
 
     private KubeadmConfigMap(JsonNode found) => _object = found;
 
-    /// <summary>The query that reads the ConfigMap. The result is null if the host cannot read it.</summary>
+    /// <summary>
+    /// The query that reads the kubeadm-config ConfigMap with kubectl on a control plane host. The query's result is null if the ConfigMap
+    /// cannot be read.
+    /// </summary>
     public static HostQuery<KubeadmConfigMap?> Query { get; } = new(
         $"printf 'configmap|%s\\n' \"$({Kubectl} get {Name} -o json 2>/dev/null | base64 -w0)\"",
         answer => JsonOf(answer) is { } found && found["data"]?[Field] is not null ? new(found) : null);
@@ -29,7 +32,8 @@ internal sealed class KubeadmConfigMap
     public string Text => (string)_object["data"]![Field]!;
 
     /// <summary>
-    /// Replaces the ConfigMap atomically. The API server rejects the write if the ConfigMap has changed since it was read.
+    /// Replaces the ClusterConfiguration in the kubeadm-config ConfigMap atomically. The API server rejects the write if the ConfigMap has
+    /// changed since EtcdHa read it.
     /// </summary>
     public async Task<bool> WriteAsync(HostSession session, string text, CancellationToken cancellationToken)
     {

@@ -99,7 +99,7 @@ internal sealed partial class ClusterImporter(
             CaKeyHost = await FindCaKeyHostAsync(hosts, [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))], cancellationToken),
         };
 
-        // This lookup cannot fail, because the import has already used the CA certificate to query etcd.
+        // The CA certificate is always in this dictionary, because the import has already used that certificate to query etcd.
         string ca = certificates[KubeadmCertificates.CaName];
         return new(
             TopologyRules.Validate(topology).Topology,
@@ -139,8 +139,8 @@ internal sealed partial class ClusterImporter(
         throw new EtcdCertificateException(EtcdError.HostCaKeyNotFound, found.CaKeys[0].Path);
     }
 
-    // Sorts the members in the order of the member list in kubeadmcfg.yaml. The manifests are not used for this, because only
-    // kubeadmcfg.yaml is updated when members are added or removed.
+    // Sorts the members in the order in which kubeadmcfg.yaml lists them. The member lists in the etcd manifests are not used, because they
+    // are not updated when members are added or removed.
     private static IEnumerable<EtcdMember> InConfiguredOrder(EtcdTopology topology, string config)
     {
         return topology.Members.All(m => PlaceOf(m) >= 0) ? topology.Members.OrderBy(PlaceOf) : topology.Members;
@@ -158,8 +158,8 @@ internal sealed partial class ClusterImporter(
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    // Finds the member whose host has the CA key. If several hosts have the key, prefers the host that the original topology names as
-    // caKeyHost. Copies of the key on other hosts are later reported as drift.
+    // Finds the member whose host has the CA's private key. If several hosts have the key, prefers the host that is named as caKeyHost in
+    // the topology that the user passed to the import. Copies of the key on other hosts are later reported as drift.
     private async Task<string> FindCaKeyHostAsync(
         ClusterHosts hosts, IReadOnlyList<(EtcdMember Host, string Path)> places, CancellationToken cancellationToken)
     {
@@ -176,8 +176,8 @@ internal sealed partial class ClusterImporter(
         return EtcdTopology.NoCaKeyHost;
     }
 
-    // Sets the kubelet options of the imported topology. Additional KubeletConfiguration fields are taken from the hosts, if all hosts have
-    // the same fields. All other kubelet options are copied from the original topology.
+    // Sets the kubelet options of the imported topology. Custom KubeletConfiguration fields are taken from the hosts, if these fields are
+    // identical on all hosts. The remaining kubelet options are copied from the topology that the user passed to the import.
     private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
     {
         Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]
@@ -202,8 +202,8 @@ internal sealed partial class ClusterImporter(
             hosts, seed, first, (probe, endpoint, access) => probe.ListMembersAsync(known, endpoint, access, cancellationToken),
             cancellationToken);
 
-    // Read the cluster ID from the data directory, which works without a quorum. Query etcd instead if a volume mount puts the data
-    // somewhere other than --data-dir says.
+    // Returns the cluster ID. The ID is read from the member's data directory, because that works even without a quorum. If the member's
+    // data is not found at the --data-dir path on the host (a volume mount can redirect it), etcd is queried instead.
     private async Task<string?> ClusterIdAsync(
         ClusterHosts hosts, EtcdMember seed, ObservedHost first, EtcdTopology topology, EtcdClusterMember entry,
         CancellationToken cancellationToken)
@@ -237,8 +237,9 @@ internal sealed partial class ClusterImporter(
     private static EtcdMember WithSshTarget(EtcdMember member)
         => member with { SshTarget = member.SshTarget ?? new EtcdSshTarget(member.Address, null, null) };
 
-    // Returns the SSH target for an entry of etcd's member list, taken from the topology that the import started with. If that topology
-    // lacks the member, uses the address in the member's peer URL and the first member's SSH settings.
+    // Determines how to reach a member from etcd's member list over SSH. If the topology that the user passed to the import lists the
+    // member, uses the SSH target from that topology. Otherwise, uses the address in the member's peer URL with the SSH settings of the
+    // topology's first member.
     private EtcdMember HostOf(EtcdClusterMember entry)
     {
         string host = MemberUrl.Parse(entry.PeerUrls[0])?.Host ?? entry.PeerUrls[0];
@@ -271,8 +272,8 @@ internal sealed partial class ClusterImporter(
     private static ObservedSettings Settings(
         string? kubernetesVersion, IReadOnlyList<ObservedHost> hosts, IReadOnlyDictionary<string, string> certificates)
     {
-        // Use the first kubeadmcfg.yaml that was found on any host. The file may not have been found on the first host, because the kubeadm
-        // HA etcd guide stores the file in a different directory there.
+        // Take kubeadmcfg.yaml from any host on which it was found. The search can miss the file on the first member's host, because the
+        // kubeadm HA etcd guide uses a different directory on that host than on the others.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = Certificate(certificates, KubeadmCertificates.ServerName);
         TimeSpan? ofCa = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));
@@ -290,9 +291,9 @@ internal sealed partial class ClusterImporter(
         string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;
     }
 
-    // Infers the configured validity period from a certificate's dates. Ignores the five minutes by which kubeadm 1.28 and later backdate a
-    // certificate. Returns null if the period is not a whole number of hours: such a certificate was cut short to expire with its CA, so it
-    // does not show the configured period.
+    // Infers from a certificate's dates which validity period was configured in kubeadm. kubeadm 1.28 and later backdate a certificate by
+    // five minutes, which are subtracted. Returns null if the certificate's lifetime is not a whole number of hours. Such a lifetime was
+    // shortened to end with the CA's, so it does not reveal the configured period.
     private static TimeSpan? ValidityOf(CertificateDocument? certificate)
     {
         TimeSpan lifetime = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Features.Import;
 internal static class ClusterRecognition
 {
     /// <summary>
-    /// Returns the current ID of the cluster that an outdated topology describes. Null if none of the hosts can be shown to belong to that
-    /// cluster.
+    /// Finds the cluster that an outdated topology describes, and returns that cluster's current ID. Returns null if none of the topology's
+    /// hosts can be shown to belong to that cluster.
     /// </summary>
     /// <param name="stale">The outdated topology.</param>
     /// <param name="ca">The CA certificate in the staging folder, or null.</param>
@@ -22,8 +22,8 @@ internal static class ClusterRecognition
         IGrouping<string, SurveyedHost>? known = clusters.FirstOrDefault(
             g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
 
-        // A restore changes the cluster ID, so also recognize the cluster by its CA and member names, which a restore keeps. If the hosts
-        // have different cluster IDs, prefer the ID that most hosts have: a host that missed the restore still has the old ID.
+        // A restore changes the cluster ID but keeps the CA and the member names, so also use those to recognize the cluster. If the hosts
+        // report different cluster IDs, prefer the ID that most hosts report, because a host that missed the restore still has the old ID.
         string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
         IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
         string? id = related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
@@ -32,14 +32,14 @@ internal static class ClusterRecognition
             return id;
         }
 
-        // After both a restore and a CA replacement, the cluster can be recognized only by its member names. Another cluster could use the
-        // same names, so rely on the names only if every host of the topology has responded.
+        // A restore changes the cluster ID. If the CA was replaced as well, only the member names still identify the cluster. Another
+        // cluster could use the same names, so rely on the names only if every host of the topology has responded.
         if (clusters.Length > 0)
         {
             return hosts.Count == stale.Members.Count ? clusters.FirstOrDefault(IsMajority)?.Key : null;
         }
 
-        // No host has etcd data, so compute the cluster ID from the etcd manifest on one of the hosts.
+        // No host has etcd data from which the cluster ID could be read. Compute the ID from the etcd manifest on one of the hosts instead.
         return hosts.FirstOrDefault(h => HasListedName(h) && h.Trusts(ca)) is { } host ? IdOfManifest(stale, host) : null;
 
         bool IsMajority(IEnumerable<SurveyedHost> cluster) => cluster.Count(HasListedName) > stale.Members.Count / 2;

@@ -9,8 +9,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>Finds the current state of the cluster that a stale topology describes. It needs neither a quorum nor every host, and it
-/// changes nothing.</summary>
+/// <summary>
+/// Starts from an outdated topology and discovers the cluster's current members and settings. The discovery changes nothing. It also works
+/// if the cluster has no quorum or some hosts are unreachable.
+/// </summary>
 /// <param name="given">The stale topology.</param>
 /// <param name="importer">Reads the member list from etcd.</param>
 internal sealed class ClusterRefresher(
@@ -33,8 +35,9 @@ internal sealed class ClusterRefresher(
             ImportedStaging.RequireEmptyOrImported(stagingPath);
         }
 
-        // Ignore a staging folder that belongs to a different cluster. That cluster may now use one of the topology's addresses. With its
-        // CA and cluster ID, the refresh could then pick the wrong cluster.
+        // Use the staging folder's CA and cluster ID only if the folder belongs to the cluster that is being refreshed. Another cluster may
+        // have taken over one of the topology's addresses. That cluster's CA and cluster ID could make the refresh import the wrong
+        // cluster.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
         string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
@@ -90,15 +93,15 @@ internal sealed class ClusterRefresher(
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
 
-    // Returns the name of the member whose host has the CA key. If the recorded host has the CA certificate but no longer has the key, the
-    // key was moved or deleted. The result is then another member that has the key, or "none".
+    // Returns the name of the member whose host has the CA key. This is normally the member that is recorded as the CA key host
+    // ("decided"). If that member's host has the CA certificate but no CA key, returns another member whose host has the key, or "none".
     private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
         => members.Any(m => m.Member.Name == decided && m.Host is { Ca: not null, Decisions.HasCaKey: false })
             ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
             : decided;
 
-    // Returns the name of the member that has the CA key after the refresh. If that member was renamed, returns its new name. If it was
-    // removed, returns "none".
+    // Returns the CaKeyHost value for the refreshed topology. If the member whose host has the CA key was renamed, the value is the
+    // member's new name. If that member was removed from the cluster, the value is "none".
     private string? CaKeyHostAmong(EtcdMember[] members, EtcdTopology? staged)
     {
         EtcdTopology decided = StagedTopology.WithCaKeyHost(given, staged);
@@ -129,8 +132,8 @@ internal sealed class ClusterRefresher(
         {
             events.Progress(member, "Inspecting");
 
-            // Connect to each host with a separate ClusterHosts instance. One instance keeps only one connection per member name, but the
-            // old and new hosts of a replaced member share a name.
+            // Use a separate ClusterHosts instance for each host. ClusterHosts keeps only one SSH connection per member name, so a single
+            // instance could not connect to both the old host and the new host of a replaced member.
             await using ClusterHosts hosts = Connect();
             _hosts[member.Address] = await SurveyedHost.InspectAsync(await hosts.OpenAsync(member, token), given, member, token);
         },
@@ -138,7 +141,8 @@ internal sealed class ClusterRefresher(
 
     private ClusterHosts Connect() => new(connector, member => targets.Resolve(member, given));
 
-    // Returns the hosts that have the cluster's data. If no host has data, returns the hosts that still have their member's manifest.
+    // Returns the hosts whose etcd data has the given cluster ID. If there are none, returns the hosts that have no etcd data but still
+    // have the static pod manifest of their member.
     private SurveyedHost[] HostsOfCluster(string id) => Hosts.Any(h => h.ClusterId == id)
         ? [.. Hosts.Where(h => h.ClusterId == id)]
         : [.. Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
@@ -152,7 +156,7 @@ internal sealed class ClusterRefresher(
                 && witnesses.Any(witness => h.Trusts(witness.Ca)));
     }
 
-    // Returns the members in the order of initial-cluster.
+    // Returns the cluster's current members, in the order in which etcd's --initial-cluster flag lists them.
     private async Task<IReadOnlyList<EtcdClusterMember>> MembersAsync(string id, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdClusterMember> configured = ConfiguredMembers(HostsOfCluster(id));
@@ -195,8 +199,9 @@ internal sealed class ClusterRefresher(
         }
     }
 
-    // Reads the member list from the hosts' files. kubeadmcfg.yaml is preferred, because EtcdHa keeps it up to date on every host. A
-    // manifest is reliable only for its own member.
+    // Builds the cluster's member list from the configuration files on the hosts. The main source is kubeadmcfg.yaml, because EtcdHa keeps
+    // its member list up to date on every host. A static pod manifest is used only for the member that it starts, because its entries for
+    // other members may be outdated.
     private List<EtcdClusterMember> ConfiguredMembers(SurveyedHost[] witnesses)
     {
         string stale = given.InitialCluster();
@@ -216,7 +221,9 @@ internal sealed class ClusterRefresher(
         static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
     }
 
-    // Guesses the SSH target of a member's host. A new host gets the SSH settings of the member's old host, or else of the first host.
+    // Guesses how to reach a member from etcd's member list over SSH. If the member's address is not in the outdated topology, the SSH
+    // settings are copied from the topology's member with the same name. If no member has that name, they are copied from the topology's
+    // first member.
     private EtcdMember GuessHost(EtcdClusterMember entry)
     {
         string host = UrlOf(entry).Host;
@@ -231,8 +238,8 @@ internal sealed class ClusterRefresher(
         HostKeyPolicy = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned ? null : target.HostKeyPolicy,
     };
 
-    // Builds a member for the refreshed topology from an entry of etcd's member list. The member keeps its settings from the outdated
-    // topology. It is looked up there by name or, if it was renamed, by address.
+    // Converts an entry of etcd's member list to a member of the refreshed topology. The member's settings are copied from the matching
+    // member of the outdated topology. Members are matched by name, or by address if the member was renamed.
     private EtcdMember Member(EtcdClusterMember entry, IReadOnlyList<EtcdClusterMember> entries, SurveyedHost? host)
     {
         MemberUrl url = UrlOf(entry);

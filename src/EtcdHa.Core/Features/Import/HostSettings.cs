@@ -12,9 +12,11 @@ namespace EtcdHa.Core.Features.Import;
 /// </summary>
 internal static class HostSettings
 {
-    /// <param name="topology">The topology, with the current members and cluster token.</param>
+    /// <summary>Returns a copy of the topology that has the etcd settings found on the hosts.</summary>
+    /// <param name="topology">The topology to update. It must already have the cluster's current members and initial-cluster-token.</param>
     /// <param name="hosts">The hosts that were inspected, by member name.</param>
-    /// <param name="warnings">Receives a warning for each manifest that a topology cannot express.</param>
+    /// <param name="warnings">Receives a warning for each host whose etcd manifest has settings that cannot be stored in a
+    /// topology.</param>
     public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, List<string> warnings)
     {
         Dictionary<string, EtcdTopology> views = [];
@@ -30,7 +32,8 @@ internal static class HostSettings
             }
         }
 
-        // During an upgrade the members run different etcd versions. Take the newest one, which is the upgrade's goal.
+        // If the hosts run different etcd versions, an upgrade is in progress. Store the newest version in the topology, because that
+        // version is the target of the upgrade.
         if (views.Values.MaxBy(v => EtcdImage.VersionOf(EtcdImage.TagOf(v))) is { } newest)
         {
             topology = WithViews(topology, newest, views.Where(v => EtcdImage.TagOf(v.Value) == EtcdImage.TagOf(newest)).ToDictionary());
@@ -53,8 +56,9 @@ internal static class HostSettings
         };
     }
 
-    // Returns the settings found on one host, as a topology that contains only that host's member. If the host's manifest and
-    // kubeadmcfg.yaml disagree, the manifest wins, because kubeadmcfg.yaml is in one user's home directory and may be outdated.
+    // Returns the etcd settings found on one host, as a topology that contains only that host's member. The settings come from the host's
+    // etcd manifest and its kubeadmcfg.yaml. If the two files disagree, the manifest is used, because kubeadmcfg.yaml is only a copy in a
+    // user's home directory and may be outdated.
     private static EtcdTopology ViewOf(EtcdTopology topology, EtcdMember member, SurveyedHost host)
     {
         if (FromConfig(topology, member, host) is { } configured && MatchesManifest(configured, host))
@@ -145,8 +149,8 @@ internal static class HostSettings
         }
     }
 
-    // Takes a list-valued setting that was read from every host, such as etcd's extra arguments. Splits the items into a shared list for
-    // all members, and a separate list for each member.
+    // Splits a list setting that was read from every host, such as etcd's extra arguments, into two parts. "Shared" has the items that
+    // apply to all members. "Own" has the remaining items of each member, by member name.
     private static (IReadOnlyList<T> Shared, Dictionary<string, IReadOnlyList<T>> Own) Split<T>(
         EtcdTopology topology, Dictionary<string, EtcdTopology> views, Func<EtcdTopology, IReadOnlyList<T>> ofTopology,
         Func<EtcdMember, IReadOnlyList<T>> ofMember, Func<T, string> name)
@@ -181,8 +185,8 @@ internal static class HostSettings
             .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
-        // Collect the SANs that every inspected host has but that the topology's members do not list yet. Members whose hosts were not
-        // inspected are assumed to have these SANs too.
+        // Find the SANs that are in the certificates of all inspected hosts but are not yet listed for any member in the topology. The code
+        // below also gives these SANs to the members whose hosts were not inspected.
         string[] added = found.Count < 2 ? []
             : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
         return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>
@@ -191,9 +195,9 @@ internal static class HostSettings
             : [.. sans.Except(shared)]));
     }
 
-    // Returns the extra SANs of one certificate on a host, in the order of kubeadmcfg.yaml. After a member's address has changed, its
-    // certificate still contains the old address. An IP address is therefore returned only if kubeadmcfg.yaml or the topology also lists
-    // that address.
+    // Returns the extra SANs of one certificate on a host, in the order in which the host's kubeadmcfg.yaml lists them. An IP address in
+    // the certificate is returned only if kubeadmcfg.yaml or the topology also lists that address. This rule skips a member's former
+    // address, which stays in the certificate after the address has changed.
     private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
     {
         string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);

@@ -13,7 +13,8 @@ namespace EtcdHa.Core.Features.Import;
 
 /// <summary>A host that runs an etcd member, inspected before a topology exists.</summary>
 /// <param name="Manifest">The text of the etcd manifest.</param>
-/// <param name="Settings">The settings that etcd runs with, or would start with. Paths are host paths.</param>
+/// <param name="Settings">The settings that etcd runs with, or would start with. Paths in the settings refer to the host's file system, not
+/// the container's.</param>
 /// <param name="KubeadmConfig">The kubeadm configuration in the SSH user's home directory, or null if there is none.</param>
 /// <param name="KubeletVersion">The version from <c>kubelet --version</c>, or null if it is unknown.</param>
 internal sealed record ObservedHost(
@@ -48,8 +49,8 @@ internal sealed record ObservedHost(
         """;
 
     /// <summary>
-    /// The custom kubelet settings that were found on the host, as JSON; null if there are none. They are read from the
-    /// KubeletConfiguration file at EtcdHa's default path.
+    /// The custom kubelet settings on the host, as JSON; null if there are none. The settings are read from the host's KubeletConfiguration
+    /// file, at the path where EtcdHa writes that file by default.
     /// </summary>
     public string? KubeletSetting { get; init; }
 
@@ -117,7 +118,10 @@ internal sealed record ObservedHost(
             => new(id, [session.HostName, .. what]) { Subject = session.HostName };
     }
 
-    /// <summary>Returns the PEM certificates, including the CA's, by kubeadm's base names. Missing files are omitted.</summary>
+    /// <summary>
+    /// Returns the host's certificates in PEM format, including the CA certificate. The dictionary key is kubeadm's name for the
+    /// certificate, such as <c>etcd/server</c>. A certificate whose file is missing is omitted.
+    /// </summary>
     public async Task<IReadOnlyDictionary<string, string>> CertificatesAsync(HostSession session, CancellationToken cancellationToken)
     {
         IReadOnlyList<CertificateFile> files = CertificateFiles;

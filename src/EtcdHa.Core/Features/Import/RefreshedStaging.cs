@@ -6,8 +6,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>
-/// Updates an outdated staging folder with the files from the hosts. A member's private key is deleted if it no longer matches its
-/// certificate. An outdated CA key is only renamed, because the folder may hold the only copy.
+/// Updates an outdated staging folder with the files from the hosts. A member's private key in the folder is deleted if it no longer
+/// matches the member's certificate. An outdated CA private key is renamed instead of deleted, because the folder may hold its only copy.
 /// </summary>
 internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topology, ImportedCertificates found, Action<string> warn)
 {
@@ -38,8 +38,8 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
             }
             else if (!AreLeavesValid(member, now) || (wasRenewed && _files.Exists(folder.CaKeyPath)))
             {
-                // Delete the member's certificates and keys from the staging folder. They may be outdated, and the current ones could not
-                // be read from the host. The next command issues new certificates.
+                // Delete the member's certificates and keys from the staging folder, because they may be outdated and the current files
+                // could not be read from the host. The next command that needs the certificates issues new ones.
                 DeleteLeaves(member, folder.KeyPath);
                 DeleteLeaves(member, folder.CertificatePath);
             }
@@ -61,8 +61,8 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
 
     private void WriteLeaves(EtcdMember member, IReadOnlyDictionary<string, string> leaves)
     {
-        // If any staged key does not match the host's certificate, delete all staged keys of this member. Commands then use the keys on the
-        // host.
+        // If any of the member's private keys in the staging folder does not match its certificate on the host, delete all of the member's
+        // keys from the staging folder. Later commands then use the keys that are on the host.
         string[] names = [.. KubeadmCertificates.LeafNames.Where(leaves.ContainsKey)];
         if (!names.All(name => IsKeyOf(leaves[name], folder.KeyPath(member, name))))
         {
@@ -88,7 +88,8 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
 
     private void WriteCa()
     {
-        // Keep the CA files if a CA rotation that was started from this staging folder is unfinished, because it needs them to continue.
+        // If a CA rotation was started from this staging folder and is unfinished, keep the folder's CA files. The rotation cannot continue
+        // without them.
         var rotation = new StagedRotation(folder);
         if (rotation.CurrentPhase is { } phase && (found.CaPem == Ca
             || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)

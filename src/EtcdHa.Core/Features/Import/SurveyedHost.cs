@@ -8,8 +8,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>
-/// The state of a host that is inspected to refresh an outdated topology. The host may now run a member of this cluster, a member of
-/// another cluster, or no member.
+/// What Import-EtcdCluster -Refresh found on one host. Because the topology may be outdated, the host may run a member of this cluster, a
+/// member of another cluster, or no member at all.
 /// </summary>
 /// <param name="Via">The topology member whose address and SSH settings were used to connect to the host.</param>
 /// <param name="Files">The host's etcd manifest and settings, which are read even if the member is stopped. The manifest is empty if the
@@ -17,10 +17,10 @@ namespace EtcdHa.Core.Features.Import;
 /// <param name="Certificates">The certificates on the host, keyed by kubeadm's file name without extension.</param>
 internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnlyDictionary<string, string> Certificates)
 {
-    /// <summary>The cluster ID in the host's data; null without data.</summary>
+    /// <summary>The cluster ID that is stored in the host's etcd data directory; null if the host has no etcd data.</summary>
     public string? ClusterId { get; init; }
 
-    /// <summary>The member ID in the host's data; null without data.</summary>
+    /// <summary>The member ID that is stored in the host's etcd data directory; null if the host has no etcd data.</summary>
     public string? MemberId { get; init; }
 
     public bool IsEtcdRunning { get; init; }

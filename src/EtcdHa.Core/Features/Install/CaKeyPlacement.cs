@@ -86,8 +86,8 @@ internal static class CaKeyPlacement
         }
         catch (EtcdTopologyException)
         {
-            // The operator's topology file was moved or damaged after it was read, so do not update the file. The staging folder still
-            // records which host has the CA key.
+            // The operator's topology file was moved or damaged after the command had read it. Leave that file alone. No information is
+            // lost, because the staging folder also records which host has the CA key.
             return false;
         }
     }
@@ -95,8 +95,8 @@ internal static class CaKeyPlacement
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
         => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
-    // Checks whether a host shows no sign of an earlier etcd installation. On the first member's host, an existing CA certificate is such a
-    // sign. On the other hosts it is not, because Copy-EtcdMemberFiles -Member may have copied it there before the installation.
+    // Checks whether a host shows no sign of an earlier etcd installation. An existing CA certificate counts as such a sign only on the
+    // first member's host. The other hosts may have received the CA certificate from Copy-EtcdMemberFiles -Member before the installation.
     private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsEmpty: true, Stopped: null }
         && (facts.Member.Name != facts.Target.Topology.Members[0].Name
             || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);

@@ -14,9 +14,10 @@ namespace EtcdHa.Core.Features.Install;
 /// <summary>Compares a topology with its hosts and with the cluster that runs there. Changes nothing.</summary>
 internal sealed class ClusterComparer(ClusterContext context)
 {
-    /// <summary>Whether to compare only the hosts, without querying etcd.</summary>
+    /// <summary>Whether to skip querying etcd, and compare the topology only with the state of the hosts.</summary>
     public bool SkipsMembers { get; init; }
 
+    /// <summary>Compares the hosts and the running cluster with the topology.</summary>
     /// <returns>The differences, grouped by member in topology order; empty if there are none.</returns>
     /// <exception cref="EtcdCertificateException">etcd must be queried, but there is no client certificate.</exception>
     public async Task<IReadOnlyList<EtcdDifference>> CompareAsync(
@@ -41,8 +42,8 @@ internal sealed class ClusterComparer(ClusterContext context)
         string? most = digests.Values.Order(StringComparer.Ordinal).GroupBy(d => d).MaxBy(g => g.Count())?.Key;
         (IReadOnlyList<EtcdEndpointHealth> answers, IReadOnlyList<EtcdClusterMember>? list) = await clusterQuery;
 
-        // Ignore the health results of members that were stopped with Stop-EtcdMember. The loop below already reports these members as
-        // stopped.
+        // Ignore the health results of members that were stopped with Stop-EtcdMember. These members are reported as stopped, and should
+        // not also be reported as unhealthy.
         string[] stopped = [.. allFacts.Where(l => l.Etcd.Stopped is not null).Select(l => l.Member.Name)];
         EtcdEndpointHealth[] evaluated = [.. answers.Where(r => !stopped.Contains(r.Member!.Name))];
         MembershipDifference[] members = [.. MembershipDifference.Find(request.Topology, request.Members[0], evaluated, list)];
@@ -74,8 +75,8 @@ internal sealed class ClusterComparer(ClusterContext context)
         return rows;
     }
 
-    // If an unfinished upgrade has not reached this member yet, returns the command that finishes the upgrade; otherwise null. The old
-    // image of such a member is not reported as drift.
+    // Returns the command that finishes an interrupted upgrade, if that upgrade has not updated this member yet; otherwise null. Such a
+    // member is expected to have the old etcd image, so its image is not reported as a difference from the topology.
     private async Task<string?> UnfinishedUpgradeAsync(MemberFacts facts, CancellationToken cancellationToken)
     {
         if (facts.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(facts.Target.Topology))

@@ -20,9 +20,9 @@ internal sealed class ClusterInstaller
     private EtcdRun _run;
     private bool _isVerified;
 
-    /// <param name="approved">The plan that the user confirmed. An interrupted earlier attempt may have completed some of its
-    /// steps.</param>
-    /// <param name="planned">The current plan, which has only the remaining steps.</param>
+    /// <param name="approved">The installation plan that the user confirmed. Some of its steps may already be complete, if an earlier
+    /// attempt to run the plan was interrupted.</param>
+    /// <param name="planned">The installation plan for the hosts' current state. It contains only the steps that still have to run.</param>
     public ClusterInstaller(ClusterContext context, PlanRequest request, EtcdPlan approved, PlanningResult planned, InstallOptions options)
     {
         (_context, Request, _planned, _options) = (context, request, planned, options);
@@ -39,8 +39,8 @@ internal sealed class ClusterInstaller
             Command = context.Run.Identity.Command,
         };
 
-        // The plan was recomputed after the user confirmed it. Use the steps of the recomputed plan, but keep the step numbers that the
-        // user saw.
+        // The installation plan was computed again after the user confirmed it. Use the steps of the new plan, but give each step the
+        // number that it had in the confirmed plan.
         _recorder = new(_run, context.Events, context.Clock)
         {
             Steps = [.. approved.Steps.Select(
@@ -58,7 +58,9 @@ internal sealed class ClusterInstaller
 
     public MemberRunner Members { get; }
 
-    /// <summary>Whether the plan starts a majority of the members of a cluster that has no running member.</summary>
+    /// <summary>
+    /// Whether the plan starts a cluster: etcd is not running on any host, and the plan covers a majority of the members.
+    /// </summary>
     public bool StartsCluster
         => !Plan.IsEmpty && !Plan.Hosts.Any(h => h.IsEtcdRunning) && Request.Members.Count > Request.Topology.Members.Count / 2;
 
@@ -171,7 +173,8 @@ internal sealed class ClusterInstaller
 
     private static bool IsDone(EtcdPlanStepResult result) => result.Outcome is EtcdPlanStepOutcome.Done or EtcdPlanStepOutcome.AlreadyDone;
 
-    // Closes the journal on the hosts. Even a host that needs no changes may have an open journal from an interrupted command.
+    // Marks the installation as finished in each host's journal. This includes hosts that needed no changes, because an interrupted earlier
+    // command may have left their journal unfinished.
     private Task FinishChangesAsync(CancellationToken cancellationToken)
     {
         if (!Plan.IsEmpty)
@@ -185,16 +188,16 @@ internal sealed class ClusterInstaller
             cancellationToken);
     }
 
-    // Compares the members' data, because a member that was started on existing data can be healthy even if its data differs from its
-    // peers'.
+    // Checks that all members have the same data. A health check is not enough: a member that started with an existing data directory can
+    // be healthy although its data differs from the other members' data.
     private async Task CompareDataAsync(EtcdTopology topology, CancellationToken cancellationToken)
     {
         ClusterView view = await _context.With(topology).ObserveAsync([], cancellationToken);
         await DataComparison.CheckStartedAsync(_context.Etcd, view, topology.Members, _context.Events.Warning, cancellationToken);
     }
 
-    // Checks the files that were installed on a host, and waits until an etcd process exists there. The wait delays the health checks,
-    // which would fail before etcd runs and would slow down its start.
+    // Checks the files that were installed on a host, and waits until an etcd process is running on that host. Without this wait, health
+    // checks would begin too early. They would fail, and they would slow down etcd's startup.
     private async Task<IReadOnlyList<CheckedFile>> ObserveFinalStateAsync(
         HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
@@ -205,8 +208,8 @@ internal sealed class ClusterInstaller
     private HostQuery<IReadOnlyList<CheckedFile>> FilesOf(MemberTarget target)
         => MemberFilesChecker.Query(target, target.Expected(), _context.Clock.GetUtcNow());
 
-    // Waits until the installed members are healthy. Returns the health results, and the reason if a member is still unhealthy (otherwise
-    // an empty string).
+    // Waits until the installed members are healthy, or until the health timeout expires. Returns the members' health results and a text
+    // that explains why a member is still unhealthy. The text is empty if all installed members are healthy.
     private async Task<(IReadOnlyList<EtcdEndpointHealth> Rows, string Why)> AwaitHealthAsync(CancellationToken cancellationToken)
     {
         (EtcdTopology topology, bool mayChange) = (_run.Topology, !_options.IsDryRun);
@@ -220,8 +223,8 @@ internal sealed class ClusterInstaller
             _context.Events.Warning(warning);
         }
 
-        // When explaining why a member is unhealthy, ignore etcd crashes from before this installation started. With -WhatIf, consider
-        // older crashes too, because the installation has changed nothing.
+        // Limit the age of the etcd crashes that are reported as the cause of an unhealthy member. Normally, only crashes since the start
+        // of this installation are relevant. With -WhatIf, the installation changes nothing, so earlier crashes are relevant too.
         TimeSpan? maxAge = mayChange ? _context.Clock.GetElapsedTime(_observedAt) : null;
         var reasons = new UnhealthyReasons(_context.Hosts);
         return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));

@@ -24,8 +24,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
     public async Task<PlanningResult> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
-        // Generate the initial-cluster-token now and store it in the plan. Generated files contain the token, and the plan must show and
-        // enforce their exact content.
+        // Generate the initial-cluster-token while planning, and store the token in the plan. The plan fixes the exact content of every
+        // generated file, and some of those files contain the token.
         request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
         DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = InspectStaging(request, now);
@@ -62,14 +62,14 @@ internal sealed class ClusterPlanner(ClusterContext context)
             EtcdMember member = facts.Member;
             if (view is not null)
             {
-                // The plan changes unhealthy members first, and waits for them to recover. When a healthy member's turn comes, those
-                // members will be healthy again. The quorum check for its restart therefore counts them as healthy.
+                // When predicting whether a healthy member can restart safely, count the unhealthy members that the plan changes as
+                // healthy. The plan changes those members first and waits for them to recover before it restarts any healthy member.
                 ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
 
-            // Report the host as failed if a restart would prevent its member from rejoining the cluster with the same identity. No plan is
-            // created if any host has failed.
+            // The member must be able to rejoin the cluster under the same identity after a restart with the new manifest. If it cannot,
+            // report its host as failed. A failed host prevents the plan from being created.
             string manifest = EtcdManifest.Write(request.Topology, member);
             if (RestartRule.Refusal(facts.Target.HostName, member, manifest, facts.Etcd, view) is { } refusal)
             {
@@ -94,8 +94,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
     }
 
     /// <summary>
-    /// Rejects a saved plan if the staging folder has changed so that the plan's steps on the workstation are outdated. Does not connect to
-    /// any host.
+    /// Checks that a saved plan's steps in the staging folder are still up to date. Throws if the folder has changed since the plan was
+    /// saved and now needs different steps. Does not connect to any host.
     /// </summary>
     /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>.</exception>
     public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now)
@@ -107,8 +107,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <summary>Returns the planning inputs of a saved plan, so that the plan can be computed again.</summary>
     public static PlanRequest RequestOf(EtcdPlan plan)
     {
-        // Use the cluster ID from the saved plan, not from the staging folder. An interrupted installation of a new cluster may have
-        // recorded an ID in the folder after the plan was saved.
+        // Use the cluster ID from the saved plan, not from the staging folder, so that the plan is recomputed from its original inputs. The
+        // two can differ: an interrupted installation may have written the new cluster's ID to the folder after the plan was saved.
         EtcdTopology topology = StagedTopology.Resolve(plan.Topology, plan.StagingPath);
         if (topology.InitialClusterToken == plan.Topology.InitialClusterToken)
         {
@@ -132,8 +132,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
             IsEtcdRunning = facts.Etcd.Own.Count > 0,
         });
 
-        // List each path only once. Several parts of the installation need /etc/kubernetes and the manifest folder, but only the first part
-        // that needs a folder creates it.
+        // Keep only the first change for each path. Several installation steps need the same folders, such as /etc/kubernetes, and the plan
+        // must create each folder only once.
         (EtcdPlanPhase, StepChange)[] changes =
         [
             .. InstallProcedure.OnHosts.SelectMany(

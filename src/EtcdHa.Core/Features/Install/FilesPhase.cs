@@ -29,8 +29,8 @@ internal sealed class FilesPhase : HostPhase
 
     public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
-        // Read the member's private keys only now, when its host is connected. This keeps the keys out of memory while other hosts are
-        // processed.
+        // Read the member's private keys from the staging folder only after connecting to its host, so that the keys are not in memory
+        // while the member waits for its turn.
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(
             target.StagingPath, target.Member, target.IncludesCaKey(), isPlanned: true);
         return MemberFilesCopier.CopyAsync(
@@ -39,8 +39,8 @@ internal sealed class FilesPhase : HostPhase
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfFiles();
 
-    // Checks that each private key that was removed from the staging folder still exists on the host and matches its certificate. The CA
-    // key is not checked, because etcd does not read it and it may be stored elsewhere.
+    // For each private key that is no longer in the staging folder, checks that the member's host still has the key and that the key
+    // matches its certificate. The CA key is not checked, because etcd does not need it and the operator may store it elsewhere.
     private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
         IReadOnlyList<string> names = KubeadmCertificates.FilesOf(facts.Target.Expected().IncludesCaKey);
@@ -65,8 +65,9 @@ internal sealed class FilesPhase : HostPhase
             };
         }
 
-        // Checks whether the host still has the private key for a certificate in the staging folder. If the host has no openssl to read the
-        // key, checks only that the key file exists and that the host has the same certificate as the staging folder.
+        // Checks whether the host still has the private key that matches a certificate in the staging folder. Reading the key requires
+        // openssl on the host. Without openssl, the check passes if the key file exists and the host's certificate equals the staging
+        // folder's.
         bool IsKept(string name)
         {
             string certificate = name[..^".key".Length] + ".crt";

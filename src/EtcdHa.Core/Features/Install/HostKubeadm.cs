@@ -14,7 +14,8 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal static class HostKubeadm
 {
-    // Exit codes of the scripts below: kubeadm is missing, the member's configuration has not been copied yet, and unshare is missing.
+    // The exit codes of this class's scripts. 71: kubeadm is not installed. 72: the member's kubeadm configuration has not been copied to
+    // the host yet. 73: the unshare command is not installed.
     private const int Missing = 71;
     private const int ConfigMissing = 72;
     private const int UnshareMissing = 73;

@@ -9,30 +9,30 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal abstract class HostPhase
 {
-    /// <summary>The section of the plan that lists the steps of this part of the installation.</summary>
+    /// <summary>The section of the plan that lists this class's installation steps, such as the kubelet section.</summary>
     public abstract EtcdPlanPhase PlanPhase { get; }
 
-    /// <summary>The text that the progress bar shows during this part of the installation.</summary>
+    /// <summary>The text that the progress bar shows while this class's installation steps run.</summary>
     public abstract string ProgressText { get; }
 
     /// <summary>
-    /// Whether this phase of the installation starts etcd. If so, all hosts must finish the earlier phases first, because a new cluster
-    /// needs a majority of its members to start together.
+    /// Whether this class's installation steps start etcd. If so, they wait until all hosts have finished the preceding steps, because a
+    /// majority of a new cluster's members must start together.
     /// </summary>
     public virtual bool StartsEtcd => false;
 
     public abstract IEnumerable<HostQuery> Queries(MemberTarget target);
 
-    /// <summary>Returns the changes that this phase of the installation would make on an inspected host. Has no side effects.</summary>
-    /// <param name="staged">The member's files in the staging folder. Some may not have been generated yet.</param>
-    /// <returns>One change per step, including steps that change nothing.</returns>
+    /// <summary>Returns the changes that <see cref="ApplyAsync"/> would make on an inspected host, without making them.</summary>
+    /// <param name="staged">The member's files in the staging folder. Some of the files may not have been generated yet.</param>
+    /// <returns>One entry per installation step, including steps that change nothing.</returns>
     /// <exception cref="EtcdHaException">The host does not meet the requirements, or has files that must not be replaced.</exception>
     public abstract IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings);
 
-    /// <summary>Inspects the host again, and makes the changes that this phase of the installation requires.</summary>
+    /// <summary>Inspects the host's current state, and runs this class's installation steps, such as configuring the kubelet.</summary>
     public abstract Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
-    /// <summary>Returns how a host differs from the state that this phase of the installation would produce.</summary>
+    /// <summary>Returns the differences between a host's current state and the state that <see cref="ApplyAsync"/> would produce.</summary>
     public abstract IEnumerable<EtcdDifference> Compare(MemberDifferences host);
 }
 

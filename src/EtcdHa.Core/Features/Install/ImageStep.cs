@@ -5,7 +5,7 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>The procedure behind Install-EtcdImage.</summary>
+/// <summary>Pulls the etcd image on the members' hosts. Implements Install-EtcdImage.</summary>
 internal sealed class ImageStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
     : StepProcedure(context, members, "pull-images", "Pull the etcd image")
 {

@@ -1,14 +1,17 @@
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>The options of an installation, set by the cmdlets and by procedures that run the installation as a phase.</summary>
+/// <summary>
+/// The options for installing a cluster. They are set by the installation cmdlets, and by operations such as an upgrade that run an
+/// installation as one of their steps.
+/// </summary>
 internal sealed record InstallOptions
 {
     /// <summary>Whether to run the Test-EtcdHost checks before the first change.</summary>
     public bool ChecksHosts { get; init; }
 
     /// <summary>
-    /// Whether -WhatIf was specified. An installation with an empty plan normally still cleans up after an interrupted command and clears a
-    /// CrashLoopBackOff delay. With -WhatIf, it does neither.
+    /// Whether -WhatIf was specified. Even if its plan is empty, an installation normally cleans up after an interrupted command and resets
+    /// the kubelet's CrashLoopBackOff delay for etcd. With -WhatIf, both actions are skipped.
     /// </summary>
     public bool IsDryRun { get; init; }
 
@@ -18,12 +21,14 @@ internal sealed record InstallOptions
     public TimeSpan? CatchUpTimeout { get; init; }
 
     /// <summary>
-    /// Whether the installation runs the scheduled backup once, right after it has started a cluster. False if the caller takes that first
-    /// backup itself.
+    /// Whether the installation runs the topology's scheduled backup job once, right after starting a cluster. False if the code that calls
+    /// the installation takes the first backup itself.
     /// </summary>
     public bool TakesFirstBackup { get; init; } = true;
 
-    /// <summary>An additional precondition, which throws to reject the plan.</summary>
+    /// <summary>
+    /// A callback that checks the installation plan before the plan runs. The callback rejects the plan by throwing an exception.
+    /// </summary>
     public Func<EtcdPlan, Task> Check { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>A callback that runs after the members were started and before the installation waits for them to become healthy.</summary>

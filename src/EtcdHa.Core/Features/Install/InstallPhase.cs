@@ -17,10 +17,10 @@ namespace EtcdHa.Core.Features.Install;
 internal static class InstallPhase
 {
     /// <summary>
-    /// Lists, for the plan, every change that an installation may make on the hosts of these members (see
-    /// <see cref="InstallProcedure.OnHosts"/>).
+    /// Returns descriptions of all changes that installing etcd may make on the hosts of the given members. The descriptions are shown in
+    /// the plan. See <see cref="InstallProcedure.OnHosts"/>.
     /// </summary>
-    /// <param name="effect">What the manifest does to etcd, such as <c>start etcd</c>.</param>
+    /// <param name="effect">The text that describes the effect of writing the manifest, such as <c>start etcd</c>.</param>
     public static EtcdPhaseChange[] Changes(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect) =>
     [
         .. KubeletChanges(topology, members),
@@ -49,8 +49,8 @@ internal static class InstallPhase
         => Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}");
 
     /// <summary>
-    /// Returns the step of an operation that runs the Test-EtcdHost checks. The checks write temporary files and listen on etcd's ports.
-    /// They must therefore run after the hosts are locked and never under -WhatIf, so they cannot be one of the plan's preconditions.
+    /// Returns a plan step that runs the checks of Test-EtcdHost. These checks write temporary files and listen on etcd's ports, so they
+    /// must run after the hosts are locked and never under -WhatIf. That is why they are a step and not a precondition of the plan.
     /// </summary>
     /// <param name="anyData">Whether to accept etcd data of any member or cluster on the hosts, because the operation replaces that
     /// data.</param>

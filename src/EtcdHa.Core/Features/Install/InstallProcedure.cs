@@ -40,7 +40,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
 
     public InstallOptions Options { get; init; } = new();
 
-    /// <summary>The plan's steps with their results; null if there is no plan.</summary>
+    /// <summary>The steps of the installation with their results; null if the installation has not been planned yet.</summary>
     public EtcdRun? Result => _installer is null ? null : _installer.Result with { StartedAt = _startedAt };
 
     public override object? FinalDetail(EtcdRunOutcome outcome)
@@ -135,8 +135,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         return ValueTask.CompletedTask;
     }
 
-    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them. The
-    // names are not needed for safety either: PlanDrift separately detects a file that changes after the confirmation.
+    // Summarizes the plan's steps for the confirmation prompt. File names are omitted, because the detailed plan lists them. Omitting them
+    // is safe, because the PlanDrift class detects any file that changes after the user has confirmed.
     private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch

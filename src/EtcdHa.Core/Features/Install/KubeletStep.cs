@@ -4,7 +4,7 @@ using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>The procedure behind Install-EtcdKubeletService.</summary>
+/// <summary>Implements Install-EtcdKubeletService, which configures the kubelet on each member's host to run etcd.</summary>
 internal sealed class KubeletStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
     : StepProcedure(context, members, "configure-kubelet", "Configure the kubelet to be a service manager for etcd")
 {

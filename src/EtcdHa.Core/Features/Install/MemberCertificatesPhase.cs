@@ -8,8 +8,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Reissues certificates for members that are about to be reinstalled. The staged certificates may have an old address. Their keys may also
-/// be lost: after an import, a refresh or Remove-EtcdStaging, a member's keys exist only on its host.
+/// Reissues certificates in the staging folder for members that are about to be reinstalled. New certificates are needed if the existing
+/// ones name an old address, or if their private keys are lost. Keys can be lost because they exist only on the member's host after a
+/// cluster import, a refresh of the staging folder, or Remove-EtcdStaging.
 /// </summary>
 internal static class MemberCertificatesPhase
 {
@@ -26,7 +27,7 @@ internal static class MemberCertificatesPhase
         return [.. members.Where((_, i) => needsNew[i])];
     }
 
-    /// <summary>Returns the part of a plan that reissues the members' certificates in the staging folder.</summary>
+    /// <summary>Returns the stage of an operation that reissues the given members' certificates in the staging folder.</summary>
     /// <param name="members">The members that need new certificates, as returned by <see cref="FindAsync"/>.</param>
     public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new("issue-certificates", "Reissue certificates in the staging folder that are invalid or have lost their keys")

@@ -49,7 +49,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         }
         catch (EtcdHostException e)
         {
-            // The kubelet is missing or unusable, so report one difference instead of comparing its files.
+            // The kubelet is missing or unusable on this host. Report that as a single difference from the topology, and do not compare the
+            // kubelet's configuration files.
             return [Row(EtcdDifferenceKind.Kubelet, MemberSteps.KubeletUnit, Expected, e.Message)];
         }
     }
@@ -58,7 +59,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
     public IEnumerable<EtcdDifference> OfFiles() => facts.Answer.Of(MemberFilesChecker.Query(_target, expected, now))
         .SelectMany(file => file.Findings.Select(finding => OfFile(file.Row.Path, finding)).Concat(OfExpiry(file.Row)));
 
-    /// <summary>Returns the differences in the manifest, the manifest folder and the etcd process.</summary>
+    /// <summary>Returns the ways in which the host's etcd manifest, manifest folder and etcd process differ from the topology.</summary>
     public IEnumerable<EtcdDifference> OfStaticPod()
     {
         const string Stopped = "stopped by Stop-EtcdMember (run Start-EtcdMember to start it)";
@@ -96,8 +97,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         return ofText.Concat(OfChange(change).Where(r => r.Kind != EtcdDifferenceKind.File));
     }
 
-    // Compares a file or directory on the host with its desired state, and returns one row for each difference. These are the same
-    // differences that a plan gives as reasons for a step.
+    // Compares a file or directory on the host with its desired state, and returns one result for each difference. A plan would list the
+    // same differences as its reasons for changing that file or directory.
     private IEnumerable<EtcdDifference> OfChange(StepChange change)
     {
         PathState found = facts.State.Paths[change.Step.Target];
@@ -124,7 +125,8 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         }
     }
 
-    // Warns about a certificate that expires soon. An expired certificate is already reported as a file finding.
+    // Returns a warning if a certificate expires soon. Returns nothing for a certificate that has already expired, because the check of the
+    // member's files reports that.
     private IEnumerable<EtcdDifference> OfExpiry(EtcdFileCheck file)
         => file.NotAfter is { } end && end >= now && end < now + CertificateReview.ExpiryWarningPeriod
             ? [Row(

@@ -33,9 +33,9 @@ internal static class MemberFilesCopier
         };
     }
 
-    /// <summary>Returns the changes that <see cref="CopyAsync"/> would make.</summary>
-    /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>, or <c>HostCaNotStaged</c> if the host has a CA but the staging
-    /// folder has none yet.</exception>
+    /// <summary>Returns the file changes that <see cref="CopyAsync"/> would make on the host, without making them.</summary>
+    /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>, or <c>HostCaNotStaged</c> if the host has a CA but the staging folder has
+    /// none yet.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state)
     {
         string ca = CaPath(target);

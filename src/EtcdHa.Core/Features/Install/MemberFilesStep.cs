@@ -5,7 +5,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>The procedure behind Copy-EtcdMemberFiles.</summary>
+/// <summary>Copies the members' certificates and kubeadm configurations to their hosts. Implements Copy-EtcdMemberFiles.</summary>
 internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
     : StepProcedure(context, members, "copy-files", "Copy the certificates and kubeadm configurations")
 {

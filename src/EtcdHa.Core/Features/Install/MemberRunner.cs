@@ -7,10 +7,11 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Runs a plan's steps on the members' hosts, under the quorum guard. It shares its code with the cmdlets that run one installation step,
-/// such as Install-EtcdStaticPod.
+/// Runs a plan's steps on the members' hosts, under the quorum guard. Each step runs the same code as the cmdlet for that single step, such
+/// as Install-EtcdStaticPod.
 /// </summary>
-/// <param name="planned">The plan, and the state of the hosts that it is based on. That state was read while the hosts were locked.</param>
+/// <param name="planned">The plan, and the host state from which the plan was created. The host state was read while the hosts were
+/// locked.</param>
 internal sealed class MemberRunner(
     ClusterContext context, PlanRequest request, PlanningResult planned, RunRecorder recorder, HostFailures failures)
 {
@@ -23,12 +24,14 @@ internal sealed class MemberRunner(
         [.. request.Members.Where(m => planned.Plan!.Steps.Any(s => s.IsDisruptive && s.Member?.Name == m.Name))];
 
     /// <summary>
-    /// Prepares the hosts in parallel: runs every installation step that does not start etcd. The hosts of <see cref="RollingMembers"/> are
-    /// skipped, because they are changed one at a time later.
+    /// Runs the installation steps that do not start etcd, on the hosts in parallel. Hosts on which the plan restarts etcd or the kubelet
+    /// (<see cref="RollingMembers"/>) are skipped here, and are changed later, one at a time.
     /// </summary>
     public Task PrepareAsync(CancellationToken cancellationToken) => RunInParallelAsync(startsEtcd: false, cancellationToken);
 
-    /// <exception cref="HostsFailedException">The cluster is new, and too few of its hosts are ready to form a quorum.</exception>
+    /// <summary>Runs the installation steps that start etcd, on the hosts in parallel.</summary>
+    /// <exception cref="HostsFailedException">The cluster is new, and so many hosts have failed that the remaining hosts cannot form a
+    /// quorum.</exception>
     public Task StartAsync(CancellationToken cancellationToken)
     {
         EtcdPlan plan = planned.Plan!;
@@ -45,9 +48,9 @@ internal sealed class MemberRunner(
         return RunInParallelAsync(startsEtcd: true, cancellationToken);
     }
 
-    /// <summary>Applies the plan to the members whose running etcd or kubelet must restart, one member at a time.</summary>
-    /// <exception cref="HostsFailedException">A host has already failed. Its member may be down, so no other member is
-    /// restarted.</exception>
+    /// <summary>Applies the plan, one member at a time, to the members for which the plan restarts a running etcd or kubelet.</summary>
+    /// <exception cref="HostsFailedException">A host failed earlier in the plan. No member is restarted, because the member on the failed
+    /// host may be down.</exception>
     public Task RollAsync(CancellationToken cancellationToken)
     {
         if (failures.Count > 0)
@@ -69,8 +72,8 @@ internal sealed class MemberRunner(
         {
             try
             {
-                // Reuse the host state that was read when the plan was created. Steps that start etcd must inspect the host again, so pass
-                // null for them.
+                // Installation steps that do not start etcd reuse the host state from when the plan was created. Steps that start etcd get
+                // null instead, which makes them inspect the host again.
                 MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
                 await PhasesAsync(member, InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd), isAlone: false, known, token);
             }
@@ -82,8 +85,9 @@ internal sealed class MemberRunner(
         },
         cancellationToken);
 
-    // Runs groups of installation steps (such as kubelet, files and static pod) on one host, in order. If the host has no etcd yet, the
-    // groups overlap to save time: the next group starts while the previous group waits, for example for the kubelet to start.
+    // Runs several groups of installation steps on one host, such as the kubelet steps and then the file steps. Normally, each group
+    // finishes before the next group starts. If the host has no etcd yet, the next group starts as soon as the previous group is only
+    // waiting, for example for the kubelet to start. This saves time.
     private async Task PhasesAsync(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
@@ -92,7 +96,7 @@ internal sealed class MemberRunner(
         {
             TaskCompletionSource waits = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-            // Discard the warnings of these steps, because the operator already saw the same warnings when the plan was shown.
+            // Discard warnings while the installation steps run. The operator already saw the same warnings when the plan was shown.
             StepTools tools = new(new OperationLog(failures.Events.Verbose, _ => { }))
             {
                 KubeletTimeout = context.Settings.KubeletTimeout,
@@ -112,8 +116,8 @@ internal sealed class MemberRunner(
         await Task.WhenAll(begun);
     }
 
-    // Runs one group of installation steps, such as the kubelet steps, on one host. The steps may restart a running etcd only if isAlone is
-    // true, which means that no other member is being changed at the same time.
+    // Runs one group of installation steps, such as the kubelet steps, on one host. isAlone is true if no other member is being changed at
+    // the same time. Only then may the steps restart a running etcd.
     private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.PlanPhase)];
@@ -123,8 +127,8 @@ internal sealed class MemberRunner(
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
-        // Mark the plan steps that were just applied as done, even if they reported no result. A step reports no result if the host applied
-        // it but the response was lost, because the retry then finds nothing to change.
+        // Mark the remaining plan steps of this host and step group as done. A successful step can be left unmarked if the host's response
+        // was lost: the step is retried, finds nothing left to change, and so reports no result.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
         {
             recorder.Done(step, step.After.Sha256);
@@ -133,7 +137,7 @@ internal sealed class MemberRunner(
 
     private void Skip(EtcdMember member) => recorder.Abort(recorder.OpenAt(member), $"skipped after a failure: {failures}");
 
-    // Reports a failed host and abandons its remaining steps.
+    // Reports the error of a failed host, and records the host's unfinished plan steps as aborted.
     private void Abandon(EtcdMember member, Exception error)
     {
         failures.Events.HostFailed(member, error);

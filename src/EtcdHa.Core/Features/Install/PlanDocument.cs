@@ -43,8 +43,8 @@ internal static class PlanDocument
         }
     }
 
-    // Checks the plan file's version and returns its topology. This must happen before the plan is deserialized: a file of another version
-    // may have different fields, and the topology is needed to resolve member names.
+    // Checks the format version of a plan file, and returns the topology that the file contains. Both are needed before the plan is
+    // deserialized. A file with another format version may have different fields, and the topology is needed to look up members by name.
     private static string TopologyOf(string json, string fileName)
     {
         using JsonDocument document = JsonDocument.Parse(json);

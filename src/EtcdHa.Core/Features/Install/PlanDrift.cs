@@ -3,8 +3,8 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Compares a saved plan with a fresh plan for the same topology and settings. The saved plan is not trusted, because its file may have
-/// been edited, so every value that can be recomputed must match.
+/// Compares a saved plan with a newly computed plan for the same topology and settings. Every value that can be recomputed must be equal in
+/// both plans, because someone may have edited the saved plan's file.
 /// </summary>
 internal static class PlanDrift
 {
@@ -92,19 +92,21 @@ internal static class PlanDrift
         }
     }
 
-    // Certificates and keys are random, so their hashes are unknown until the plan is executed. All other files have a planned hash.
+    // Checks whether a step writes a certificate or key that is generated only when the plan is executed. The plan cannot contain the hash
+    // of such a file, because its content is random. The plan has a hash for every other file.
     private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
-    // Returns whether a step has a different kind of change or a different reason than in the saved plan. Steps that restart a systemd unit
-    // or generate a certificate are ignored, because their reasons normally change when an interrupted plan is resumed.
+    // Returns whether a step now makes a different kind of change, or has a different reason, than the saved plan says. Returns false for a
+    // step that restarts a systemd unit or generates a certificate, because the reason for such a step normally changes when an interrupted
+    // plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
         => step.RestartsUnit is null && !IsGeneratedInRun(planned)
             && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
-    // Returns whether an etcd restart now affects the quorum differently than in the saved plan. Digits in the two descriptions are
-    // ignored, because a different member count alone does not change the effect.
+    // Returns whether a step that restarts etcd would now have a different effect on the quorum than the saved plan describes. The old and
+    // new descriptions of the effect are compared without their digits, because a changed member count alone is not a different effect.
     private static bool HasDifferentEffect(EtcdPlanStep step, EtcdPlanStep planned)
     {
         static string Words(EtcdPlanStep step) => string.Concat(step.QuorumEffect.Where(c => !char.IsAsciiDigit(c)));

@@ -4,7 +4,7 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Restricts the changes on a host to the steps in the plan, and records each change.</summary>
+/// <summary>Rejects any change on a host that is not a step in the plan, and records each change that is made.</summary>
 internal sealed class PlanStepHook(IReadOnlyList<EtcdPlanStep> steps, string hostName, RunRecorder recorder) : IChangeHook
 {
     public Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)

@@ -4,6 +4,7 @@ namespace EtcdHa.Core.Features.Install;
 
 internal static class PlanStore
 {
+    /// <summary>Reads a plan from a file.</summary>
     /// <exception cref="EtcdPlanException"><c>PlanFileInvalid</c>: the file cannot be read or is not a plan.</exception>
     public static EtcdPlan Load(string path)
     {

@@ -60,8 +60,8 @@ internal static class PlanText
             return;
         }
 
-        // Lists the settings that differ from their defaults. Reflection is used, so that a newly added setting appears in the plan
-        // automatically.
+        // Lists the settings that differ from their defaults, for the text of the plan. The settings are found by reflection, so that a
+        // setting that is added later is listed without a change to this code.
         static IEnumerable<string> Changed<T>(string prefix, T settings)
             where T : new() => typeof(T).GetProperties()
             .Select(p => (p.Name, Value: p.GetValue(settings), Default: p.GetValue(new T())))

@@ -4,7 +4,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Looks up the files that the staging folder has for a member's host.</summary>
+/// <summary>Finds the files in the staging folder that are to be copied to a member's host.</summary>
 internal static class StagedHostFiles
 {
     /// <summary>Returns whether the CA's private key is among the files that are copied to the member's host.</summary>

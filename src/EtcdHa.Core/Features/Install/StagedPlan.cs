@@ -7,8 +7,9 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// The part of a plan that concerns the staging folder: the files that already exist, and the steps that create the missing files. Creating
-/// this object writes no files. The steps run the same code as cmdlets such as New-EtcdCertificateSet.
+/// The part of a plan that concerns the staging folder. It lists the files that already exist, and the steps that will create the missing
+/// files. Nothing is written until those steps run. They create the files with the same code as the standalone cmdlets, such as
+/// New-EtcdCertificateSet.
 /// </summary>
 internal sealed record StagedPlan(
     IReadOnlyList<WorkstationStep> Steps, IReadOnlyDictionary<string, StagedMemberPlan> Members, IReadOnlyList<string> Warnings)
@@ -24,8 +25,9 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // Plan to write topology.yaml to the staging folder only if the file differs from the given topology. A missing cluster ID on
-            // either side does not count as a difference, because the ID of a new cluster is saved outside the plan.
+            // Add a step that writes topology.yaml to the staging folder, unless the folder already has the same topology. If only one of
+            // the two topologies has a cluster ID, they still count as the same. The reason is that a new cluster's ID is saved separately,
+            // not by a step of the plan.
             StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
                 && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
@@ -52,13 +54,13 @@ internal sealed record StagedPlan(
                 .ToDictionary(f => f.RelativePath, f => f.Content);
             if (ca is not null && all.Any(f => f == KubeadmCertificates.CaCertificateFile && IsMissing(f)))
             {
-                // The CA certificate has not been copied into the member's subfolder of the staging folder yet. Use the content of the
-                // original CA certificate for the plan, because the copy will be identical.
+                // The member's subfolder of the staging folder does not have its copy of the CA certificate yet. Build the plan with the
+                // original CA certificate instead, because the copy will be identical.
                 staged[KubeadmCertificates.CaCertificateFile] = folder.Files.Read(folder.CaCertificatePath);
             }
 
-            // A file whose content is not known yet must have null as its content. The cast to a nullable type ensures this. Without the
-            // cast, C# would convert null to an empty ReadOnlyMemory, and the plan would show an empty file.
+            // The content of a file that has not been generated yet must be null. Keep the cast to a nullable type: without it, C# converts
+            // null to an empty ReadOnlyMemory, and the plan would show the file as empty.
             return
             [
                 .. all.Select(f => new PlannedFile(
@@ -67,12 +69,16 @@ internal sealed record StagedPlan(
         }
     }
 
-    /// <summary>Starts generating keys in the background if the staging folder has no certificates yet.</summary>
+    /// <summary>
+    /// Starts generating the private keys for a new cluster's certificates in the background. Returns null and generates nothing if the
+    /// staging folder already has certificates.
+    /// </summary>
     public static KeyPool? BeginKeys(EtcdTopology topology, int members, string stagingPath)
         => new StagingFolder(stagingPath).HasCertificates
             ? null : new(topology.KeyAlgorithm, 1 + members * KubeadmCertificates.LeafNames.Count);
 
-    // Warn about staged certificates that expire soon: the hosts already have them or will get them from the plan.
+    // Returns warnings about certificates in the staging folder that expire soon. These certificates matter because the hosts already have
+    // them, or will get them when the plan is executed.
     private static IEnumerable<string> ExpiryWarnings(StagingFolder folder, IReadOnlyList<EtcdMember> members, DateTimeOffset now)
     {
         (string Name, DateTimeOffset? End)[] ending =
@@ -132,7 +138,9 @@ internal sealed record WorkstationStep(string Action, EtcdMember? Member, string
     /// </summary>
     public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 
-    /// <summary>Whether the step may run in parallel with other steps that have this flag. The steps without this flag run first.</summary>
+    /// <summary>
+    /// Whether this step may run in parallel with the other independent steps. The independent steps start after all other steps have run.
+    /// </summary>
     public bool IsIndependent { get; init; }
 }
 

@@ -66,7 +66,10 @@ internal static class StaticPodInstaller
         };
     }
 
-    /// <summary>Returns the host queries that <see cref="Decide"/> and <see cref="Warnings"/> need.</summary>
+    /// <summary>
+    /// Returns the queries to run on a member's host before its manifest is installed. <see cref="Decide"/> and <see cref="Warnings"/> read
+    /// the results.
+    /// </summary>
     public static IReadOnlyList<HostQuery> Queries(MemberTarget target)
         =>
         [
@@ -74,9 +77,10 @@ internal static class StaticPodInstaller
             HostEtcd.ManifestQuery, DataDirectoryState.Query(target.Topology, target.Member),
         ];
 
-    /// <summary>Returns the changes needed to start the member.</summary>
-    /// <param name="manifest">The manifest to install; null to generate it with EtcdHa.</param>
-    /// <exception cref="EtcdHostException"><c>MemberStopped</c>, and those of <see cref="StaleData.Decide"/>.</exception>
+    /// <summary>Returns the changes that a member's host needs so that the kubelet starts etcd.</summary>
+    /// <param name="manifest">The manifest to install. If null, EtcdHa generates the manifest.</param>
+    /// <exception cref="EtcdHostException"><c>MemberStopped</c>: the member was stopped with Stop-EtcdMember. Also any error that
+    /// <see cref="StaleData.Decide"/> throws.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, HostAnswer answer, string? manifest = null)
     {
         if (answer.Of(HostEtcd.StoppedQuery) is not null)
@@ -91,7 +95,8 @@ internal static class StaticPodInstaller
             target, StepComparer.Compare(MemberSteps.StaticPod(target.Topology, target.Member, effective), answer.State), answer);
     }
 
-    /// <param name="answer">The query results, which must include the state of the kubelet unit.</param>
+    /// <summary>Returns the warnings to show when a member's manifest is installed, for example that the kubelet is not running.</summary>
+    /// <param name="answer">The host's response to the queries. It must include the state of the kubelet's systemd unit.</param>
     public static IEnumerable<string> Warnings(MemberTarget target, HostAnswer answer, bool kubeletIsConfigured)
     {
         if (!kubeletIsConfigured && !answer.State.Units[MemberSteps.KubeletUnit].IsRunning)

@@ -6,7 +6,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>The procedure behind Install-EtcdStaticPod.</summary>
+/// <summary>Implements the Install-EtcdStaticPod cmdlet, which creates the members' static pod manifests.</summary>
 internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
     : StepProcedure(context, members, "start-members", "Create the static pod manifests")
 {
@@ -33,8 +33,8 @@ internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMe
             session, target with { Settings = new() { StaleData = StaleData } }, expected, Generator, tools, cancellationToken);
         if (pod.Status == EtcdChange.Unchanged)
         {
-            // Clear the kubelet's crash back-off even though the manifest is unchanged. An earlier cmdlet in the pipeline may have repaired
-            // a file that made etcd crash.
+            // Reset the kubelet's CrashLoopBackOff delay for etcd, even though the manifest is unchanged. An earlier cmdlet in the pipeline
+            // may have repaired the file that made etcd crash, in which case etcd can start right away.
             await CrashBackOff.TryClearAsync(session, Topology, target.Member, tools.Log, cancellationToken);
         }
 

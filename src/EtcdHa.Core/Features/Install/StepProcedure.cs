@@ -19,7 +19,8 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
     private readonly ConcurrentBag<EtcdMember> _startedOnData = [];
 
     /// <summary>
-    /// The text that tells the user how this installation step may restart or stop a running etcd; null if the step never does.
+    /// A message for the user that describes how this installation step may restart or stop a running etcd. Null if the step never restarts
+    /// or stops etcd.
     /// </summary>
     protected abstract string? Disruption { get; }
 
@@ -27,8 +28,8 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
 
     public sealed override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
     {
-        // Prefer the topology that the safety checks returned, because they may have added the cluster ID. That topology is not available
-        // in the first call of this method, which precedes the safety checks.
+        // Prefer the topology from the cluster's safety checks (Context.Guard), because the checks may have added the cluster ID to it.
+        // Context.Guard is null in the first call of this method, because the checks have not run yet.
         Topology = Context.Guard?.Topology ?? Topology;
         Failure[] leftOut = [.. members.Select(TryCheck).OfType<Failure>()];
         EtcdMember[] ready = [.. members.Except(leftOut.Select(failure => failure.Member!))];
@@ -134,8 +135,8 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
         return result;
     }
 
-    // Compares the data of members that were started on an existing data directory with the rest of the cluster. A health check is not
-    // enough, because a member with different data can still report that it is healthy.
+    // Verifies that each member that was started with an existing data directory has the same data as the rest of the cluster. A health
+    // check is not enough, because a member with different data can still report that it is healthy.
     private async Task CompareDataAsync(CancellationToken cancellationToken)
     {
         if (_startedOnData.ToArray() is { Length: > 0 } started)

@@ -18,7 +18,8 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
             new Defragmentation(Context, QuorumGuard, new() { Pause = TimeSpan.Zero }).PhaseFor(freesSpace ? Topology.Members : []);
         return new($"Clear the alarms of {Topology}: {string.Join(", ", state)}",
         [
-            // Clear the other alarms before compacting for NOSPACE, because etcd does not compact while the CORRUPT alarm is raised.
+            // Clear every alarm except NOSPACE first. Clearing NOSPACE may need a compaction, and etcd does not compact while the CORRUPT
+            // alarm is raised.
             .. state.Select(alarm => alarm.Alarm).Distinct().Where(kind => kind != EtcdAlarmKind.NoSpace).OrderDescending()
                 .Select(kind => Disarm(kind, "Verify that all members have the same data")),
             new Phase("compact", "Discard old revisions. No current data is deleted")
@@ -28,8 +29,8 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
                 IsPointOfNoReturn = true,
             }.When(freesSpace),
 
-            // If the CORRUPT alarm is active, skip the defragmentation's up-front safety checks. Those checks would run before this command
-            // clears the alarm, so the quorum guard would see the alarm and refuse the whole command.
+            // If the CORRUPT alarm is active, remove the safety checks that defragmentation normally runs at the start of the command. At
+            // that point the alarm has not been cleared yet, so the quorum guard would refuse the whole command because of it.
             state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
             Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
         ]);

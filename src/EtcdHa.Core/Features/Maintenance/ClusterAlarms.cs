@@ -31,7 +31,10 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         ];
     }
 
-    /// <summary>Disarms all raised alarms of one kind, once their cause is verified to be gone. The caller holds the locks.</summary>
+    /// <summary>
+    /// Disarms the given alarms, which must all be of one type, after verifying that their cause is gone. The caller must already have
+    /// locked the hosts.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>, <c>DataComparisonFailed</c>, <c>DatabaseQuotaExceeded</c>,
     /// <c>DatabaseSizeUnknown</c>: the alarm was not disarmed. <c>AlarmDisarmFailed</c>, <c>ClusterNotWritable</c>.</exception>
     public async Task ClearAsync(IReadOnlyList<EtcdAlarm> alarms, CancellationToken cancellationToken)

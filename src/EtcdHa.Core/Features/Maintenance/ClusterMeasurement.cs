@@ -79,8 +79,8 @@ internal static class ClusterMeasurement
             Unit = m.Unit,
         });
 
-        // Returns a counter metric as an average per 15 minutes. If the counter covers less than 15 minutes, returns the count without
-        // scaling it up.
+        // Returns the average increase of a counter metric per 15 minutes. If the counter was observed for less than 15 minutes, returns
+        // the actual increase without extrapolating it.
         double? InQuarter(string name) => page.Count(name) * (page.CountedPeriod > Quarter ? Quarter / page.CountedPeriod.Value : 1);
     }
 

@@ -4,7 +4,10 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Defragments the databases that have enough free space to reclaim, according to the policy.</summary>
+/// <summary>
+/// Defragments the etcd database of each member that would reclaim enough space. <see cref="DefragmentationPolicy"/> defines how much is
+/// enough.
+/// </summary>
 internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, DefragmentationPolicy policy)
     : Procedure<IReadOnlyList<EtcdDefragmentation>>(context)
 {
@@ -14,7 +17,10 @@ internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<
         "Defragment " + string.Join(", ", state.Select(d => $"{d.Member} ({EtcdHealthText.Size(d.SizeBefore)}, {d.FreePercent} % free)")),
         [new Defragmentation(Context, QuorumGuard, policy).PhaseFor([.. state.Select(d => d.Member)])]);
 
-    /// <summary>Returns the members' databases that are worth defragmenting, and reports the remaining databases as unchanged.</summary>
+    /// <summary>
+    /// Returns the members' databases that would reclaim enough space to be defragmented. Each skipped database is reported to the user as
+    /// unchanged.
+    /// </summary>
     protected override async Task<IReadOnlyList<EtcdDefragmentation>> ObserveAsync(CancellationToken cancellationToken)
     {
         ClusterView view = await Context.ObserveAsync(members, cancellationToken);

@@ -17,8 +17,8 @@ internal sealed record DefragmentationPolicy
     public TimeSpan Pause { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The longest time for which a member may be unresponsive. The kubelet restarts a member that fails its liveness probe for 80 s
-    /// (kubeadm: 8 failures, 10 s apart).
+    /// The longest time for which a defragmentation may keep a member from responding. The limit is needed because the kubelet restarts a
+    /// member that fails its liveness probe for 80 s (kubeadm configures 8 failures, 10 s apart).
     /// </summary>
     public TimeSpan MaxUnresponsiveTime { get; init; } = TimeSpan.FromSeconds(60);
 
@@ -26,8 +26,9 @@ internal sealed record DefragmentationPolicy
     public bool IsOffline { get; init; }
 
     /// <summary>
-    /// Checks whether a database has enough unused space to be defragmented. The unused space must reach both <see cref="Free"/> and
-    /// <see cref="FreePercent"/>. If the database is above 80 % of its quota, it is enough that more than 20 % of its file is unused.
+    /// Checks whether an etcd database has enough unused space to be worth defragmenting. Normally, the unused space must be at least
+    /// <see cref="Free"/> bytes and at least <see cref="FreePercent"/> percent of the file. A database that is larger than 80 % of its
+    /// quota also qualifies if more than 20 % of its file is unused.
     /// </summary>
     public bool ShouldDefragment(EtcdDefragmentation database)
     {

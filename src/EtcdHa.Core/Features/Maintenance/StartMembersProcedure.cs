@@ -11,8 +11,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
 
     protected override ProcedurePlan Plan(ClusterView state)
     {
-        // If one member fails to start, the remaining members are skipped. So start the cleanly stopped members first, and the members on
-        // unreachable hosts last.
+        // Start the cleanly stopped members first, and the members on unreachable hosts last. The order matters because the command skips
+        // all remaining members as soon as one member fails to start.
         ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberStatuses.Of(state, m, state.Find(m), ""))
             .Where(m => m.State is not (EtcdMemberState.Healthy or EtcdMemberState.CatchingUp))
             .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 })
@@ -48,8 +48,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             await MemberStop.WaitUntilHealthyAsync(
                 QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
 
-        // If the cluster had no quorum, compare the started members' data with the other members' data now. If it had a quorum, the quorum
-        // guard has already made this comparison.
+        // Check that the members that were just started have the same data as the other members. This is needed only if the cluster had no
+        // quorum before they started. With a quorum, the quorum guard has already compared the data.
         if (!hadQuorum)
         {
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);

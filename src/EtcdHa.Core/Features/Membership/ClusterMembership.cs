@@ -19,7 +19,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Membership;
 
 /// <summary>Performs the checks and actions that add, remove or change one member. The caller must have locked the hosts.</summary>
-/// <param name="context">Holds the desired topology or, for a removal, the current topology.</param>
+/// <param name="context">The cluster to change. Its topology must include the member: pass the desired topology to add or change a member,
+/// and the current topology to remove a member.</param>
 internal sealed class ClusterMembership(ClusterContext context, EtcdMember member, EtcdPlanSettings install)
 {
     private readonly QuorumGuard _quorumGuard = context.NewQuorumGuard();
@@ -62,18 +63,22 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
 
     /// <summary>
-    /// Checks that the host does not have a different etcd CA. Use this instead of <see cref="RequireInstallableAsync"/> if the host's data
-    /// must be moved aside first, because the installation cannot be planned until then.
+    /// Checks that the member's host does not have a different etcd CA than the cluster. Call this method instead of
+    /// <see cref="RequireInstallableAsync"/> if the host still has old etcd data that will be moved aside.
+    /// <see cref="RequireInstallableAsync"/> creates an installation plan, which is not possible while the old data is in place.
     /// </summary>
     public Task RequireSameCaAsync(CancellationToken cancellationToken)
         => InstallPhase.RequireSameCaAsync(context, _request, cancellationToken);
 
-    /// <summary>Returns the phase that runs the Test-EtcdHost checks on the member's host.</summary>
-    /// <param name="isCleared">Whether the host's data is moved aside before the installation.</param>
+    /// <summary>Returns the part of the plan that runs the Test-EtcdHost checks on the member's host.</summary>
+    /// <param name="isCleared">Whether the host's existing etcd data will be moved aside before the member is installed.</param>
     public Phase Preflight(bool isCleared) => InstallPhase.Preflight(
         context, isCleared ? _request with { Settings = install with { StaleData = EtcdStaleData.MoveAside } } : _request, anyData: false);
 
-    /// <summary>Checks the new address of a member that moves, and reports each peer that cannot reach it.</summary>
+    /// <summary>
+    /// Checks that a member can move to a new IP address. The address must belong to the member's current host. Reports each other host
+    /// that cannot reach the address.
+    /// </summary>
     /// <param name="id">The member's ID in etcd's member list.</param>
     /// <exception cref="EtcdHostException"><c>MemberIdentityConflict</c>, <c>MemberStopped</c>.</exception>
     public async Task RequireMovableAsync(string id, CancellationToken cancellationToken)
@@ -101,8 +106,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     }
 
     /// <summary>
-    /// Checks whether the member's host has a record of an unfinished membership change, and whether that record names the given command as
-    /// the way to finish the change.
+    /// Checks whether an earlier membership change for this member was interrupted and must be finished with
+    /// <paramref name="finishCommand"/>. EtcdHa records that command on the member's host while the change is unfinished.
     /// </summary>
     public async Task<bool> IsRecordedAsync(string finishCommand, CancellationToken cancellationToken)
         => (await OperationRecord.FindAsync(context.Hosts, [Member], OperationKind.MemberChange, cancellationToken))
@@ -119,8 +124,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => _quorumGuard.ChangeMembersAsync(new LearnerAdded(Member.PeerUrl(Topology)), new(EtcdQuorumStep.Add, []), cancellationToken);
 
     /// <summary>
-    /// Installs the member on its host as the topology describes, and waits until etcd is healthy. If the host fails, the error is reported
-    /// through the context's events.
+    /// Installs the member on its host as the topology describes, and waits until etcd is healthy. An error on the host is reported through
+    /// <see cref="RunEvents.HostFailed"/>.
     /// </summary>
     /// <param name="catchUp">How long a joining member may take to receive the cluster's data.</param>
     public Task InstallAsync(TimeSpan? catchUp, CancellationToken cancellationToken)
@@ -203,10 +208,13 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    /// <summary>Removes the manifest of a former member, waits for etcd to exit, and moves the data aside.</summary>
+    /// <summary>
+    /// Stops etcd on the host of a former member by removing the static pod manifest. After etcd has exited, moves the etcd data directory
+    /// aside.
+    /// </summary>
     /// <param name="isForGood">Whether to also move aside the certificates and the kubelet's drop-in and configuration.</param>
-    /// <returns>The files that were moved. Returns null, after a warning, if the host is unreachable or now belongs to another
-    /// cluster.</returns>
+    /// <returns>The files that were moved. If the host is unreachable or now belongs to another cluster, the method warns and returns
+    /// null.</returns>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: nothing on the host was changed.</exception>
     /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member; <c>EtcdStopTimeout</c>.</exception>
     public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isForGood, CancellationToken cancellationToken)
@@ -234,8 +242,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
                 throw refusal;
             }
 
-            // Before moving the data aside, check that no current member uses it. Another command may have added this member again, or the
-            // address may now belong to another member's host.
+            // Before moving the former member's data aside, check that no current member uses that data. Another command may have added the
+            // member again, or the former member's IP address may now belong to the host of a current member.
             EtcdQuorum now = (await ObserveUntilAsync(view => view.Quorum.IsMemberListKnown, cancellationToken)).Quorum;
             if (!now.IsMemberListKnown)
             {
@@ -298,8 +306,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
             () => _quorumGuard.ObserveAsync([], cancellationToken), isReached, cancellationToken);
 
-    // Checks that the member's new address leads to the host that has the member's data, and not to a different machine. Also refuses a
-    // stopped member, which would not start at the new address.
+    // Checks that the member's new IP address belongs to the host that has the member's data. Also checks that the member is not stopped,
+    // because changing the address would not start a stopped member.
     private async Task RequireSameHostAsync(string id, CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
@@ -317,8 +325,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // Every other host opens a test connection to the member's new peer address. Nothing listens there yet, so "connection refused" counts
-    // as reachable.
+    // Tests whether the hosts of all other members can reach this member's peer port at its new IP address. etcd does not listen on that
+    // address yet, so "connection refused" counts as reachable.
     private Task RequireReachableAsync(CancellationToken cancellationToken)
     {
         var peerEndpoint = new ReachableEndpoint(Member, Member.EffectivePeerPort(Topology), IsListening: false);
@@ -352,8 +360,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // Returns how many Raft entries a learner may be behind and still be promoted. This limit is stricter than etcd's own, which accepts a
-    // learner at 90 % of the leader's index and so can promote a learner that is far behind.
+    // Returns the maximum number of Raft entries by which a learner may lag behind the cluster when EtcdHa promotes it. etcd itself only
+    // requires 90 % of the leader's Raft index, which can allow a very large lag, so EtcdHa uses a stricter limit.
     private static ulong MaxLag(ulong newest) => Math.Clamp(newest / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)

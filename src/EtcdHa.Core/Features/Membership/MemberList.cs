@@ -8,10 +8,10 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
 {
     public EtcdQuorum Cluster => cluster;
 
-    /// <summary>The current topology, with the running cluster's ID.</summary>
+    /// <summary>The topology before the membership change. Its ClusterId is set to the ID that the running cluster reports.</summary>
     public EtcdTopology Current => context.Topology with { ClusterId = cluster.ClusterId };
 
-    /// <summary>Returns the only member in the list, or throws if the list does not have exactly one member.</summary>
+    /// <summary>Returns the single element of <paramref name="members"/>. Throws if there is no member or more than one.</summary>
     /// <exception cref="EtcdTopologyException"><c>SingleMemberRequired</c>.</exception>
     public static EtcdMember OneOf(ClusterContext context, IReadOnlyList<EtcdMember> members) => members is [{ } one] ? one
         : throw new EtcdTopologyException(EtcdError.SingleMemberRequired, string.Join(", ", members)) { Subject = context.Topology };
@@ -29,18 +29,20 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     }
 
     /// <summary>
-    /// Reads etcd's member list before one member is changed. Throws unless all remaining members are voters at the addresses in the
-    /// topology.
+    /// Reads etcd's member list in preparation for a change to one member. Throws unless every other member is a voting member and has the
+    /// address that the topology specifies.
     /// </summary>
-    /// <param name="before">The member before the change.</param>
-    /// <param name="after">The member after the change. etcd may already list these values if an earlier attempt was interrupted.</param>
+    /// <param name="before">The member's definition before the change.</param>
+    /// <param name="after">The member's definition after the change. etcd's member list may already match this definition if an earlier
+    /// attempt was interrupted.</param>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>, <c>MemberListMismatch</c>.</exception>
     public static async Task<MemberList> ReadAsync(
         ClusterContext context, EtcdMember before, EtcdMember after, CancellationToken cancellationToken)
     {
         MemberList list = await ReadAsync(context, cancellationToken);
 
-        // Throw if the staging folder has no CA. Otherwise, installing the member would create a new CA that no other member trusts.
+        // Throw if the staging folder has no CA. Without this check, the installation of the member would create a new CA, which no other
+        // member trusts.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
         EtcdMember[] expected = [.. context.Topology.Members.Where(m => m.Name != before.Name)];
         string[] differences =
@@ -54,7 +56,8 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     }
 
     /// <summary>
-    /// Finds a member in etcd's member list by peer URL. The name is not used, because another member may have that name now.
+    /// Finds a topology member in etcd's member list by its peer URL. Names are not compared, because the member's name may now belong to a
+    /// different member.
     /// </summary>
     public EtcdQuorumMember? Find(EtcdMember member)
         => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
@@ -64,7 +67,9 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     public EtcdQuorumMember Voter(EtcdMember before, EtcdMember after)
         => (Find(before) ?? Find(after)) is { IsLearner: false } found ? found : throw Differs($"{before} is not a voting member");
 
-    /// <summary>Returns the validated topology with one member changed.</summary>
+    /// <summary>
+    /// Returns a validated copy of the topology in which the member <paramref name="before"/> is replaced by <paramref name="after"/>.
+    /// </summary>
     public EtcdTopology With(EtcdMember before, EtcdMember after) => Validated(Current with
     {
         CaKeyHost = Current.HoldsCaKey(before) ? after.Name : Current.CaKeyHost,

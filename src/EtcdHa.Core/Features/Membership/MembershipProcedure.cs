@@ -28,8 +28,8 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         => new(Context.With(topology), topology.Members.First(m => m.Name == member.Name), Install);
 
     /// <summary>
-    /// Returns the phase that records on the hosts that a membership change is in progress, so that other commands can detect an
-    /// interrupted change.
+    /// Returns the step of a membership change that writes a "change in progress" record to the hosts. Later commands use that record to
+    /// detect an interrupted change.
     /// </summary>
     /// <param name="finishCommand">The command that finishes this change if it is interrupted.</param>
     protected Phase RecordChange(string finishCommand)
@@ -40,8 +40,8 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         };
 
     /// <summary>
-    /// Returns the phases that add a member as a learner, start it and promote it. A learner does not count for the quorum, so the cluster
-    /// is not at risk while the member catches up.
+    /// Returns the steps that add a member as a learner, start it, and promote it to a voting member. A learner does not count toward the
+    /// quorum, so the quorum is not at risk while the new member receives the cluster's data.
     /// </summary>
     /// <param name="isListed">Whether an interrupted earlier attempt has already added the member to etcd's member list.</param>
     protected Phase[] Join(ClusterMembership joining, bool isListed) =>
@@ -71,12 +71,9 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         Apply = token => changed.InstallAsync(catchUp: null, token),
     };
 
-    /// <summary>
-    /// Returns the two final parts of the plan for a membership change. The first records the new list of members, and the second verifies
-    /// the cluster.
-    /// </summary>
+    /// <summary>Returns the last two steps of a membership change: recording the new list of members, and verifying the cluster.</summary>
     /// <param name="desired">The topology after the change.</param>
-    /// <param name="warnings">Warnings about follow-up steps for the operator.</param>
+    /// <param name="warnings">Warnings that tell the operator what remains to be done after the change.</param>
     protected Phase[] Finish(ClusterMembership changed, EtcdTopology desired, EtcdMembershipStatus status, params string?[] warnings) =>
     [
         new("update-topology", "Record the new list of members. No member restarts")

@@ -8,9 +8,10 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Membership;
 
 /// <summary>The observed state of a member that is being moved to a new IP address.</summary>
-/// <param name="Before">The topology in which the member still has its old address, but already lists the new address as a certificate
-/// SAN.</param>
-/// <param name="IsAnnounced">Whether an interrupted earlier attempt has already changed the member's peer URL.</param>
+/// <param name="Before">An intermediate topology: the member still has its old address, and its certificates have the new address as an
+/// additional SAN.</param>
+/// <param name="IsAnnounced">Whether etcd's member list already has the member's new peer URL, because an earlier attempt was
+/// interrupted.</param>
 internal sealed record MoveMemberState(ClusterMembership Moved, string Id, EtcdTopology Before, bool IsAnnounced);
 
 /// <summary>Moves a member to another IP address of the same host. The member keeps its data and restarts once.</summary>
@@ -27,7 +28,7 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
         string servers = oldUrl == newUrl ? "" : $"; API servers that list {oldUrl} in --etcd-servers must use {newUrl} instead";
         var peerUrl = new MemberMoved(state.Id, moved.Member.PeerUrl(moved.Topology));
 
-        // Give the quorum guard the topology with the member's old address, because the member answers there until it restarts.
+        // The quorum guard must check the member at its old IP address, because etcd listens on the old address until the member restarts.
         (QuorumGuard quorumGuard, var restart) = (Context.With(state.Before).NewQuorumGuard(), new Disruption(EtcdQuorumStep.Restart, old));
         return new($"Move {member} from {member.Address} to {moved.Member.Address}, with one restart{servers}",
         [

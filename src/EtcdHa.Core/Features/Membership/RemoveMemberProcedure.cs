@@ -8,7 +8,10 @@ namespace EtcdHa.Core.Features.Membership;
 /// list.</param>
 internal sealed record RemoveMemberState(ClusterMembership Leaving, string? Id, EtcdTopology Desired);
 
-/// <summary>Removes a member from a running cluster and from its host, where the kubelet would otherwise restart it forever.</summary>
+/// <summary>
+/// Removes a member from a running cluster, and uninstalls the member from its host. If the member stayed installed, the kubelet would keep
+/// restarting its etcd.
+/// </summary>
 internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember member) : MembershipProcedure<RemoveMemberState>(context)
 {
     private bool HasCaKey => Context.Topology.HoldsCaKey(member);

@@ -39,8 +39,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
     public string? Address { get; init; }
 
     /// <summary>
-    /// The SSH target of the replacement member's host. If null, the member's current SSH settings are used, with <see cref="Address"/> as
-    /// the host if that is set.
+    /// The SSH target of the replacement member's host. If null, the SSH settings of the replaced member are reused. If
+    /// <see cref="Address"/> is set, it then replaces the host name in those settings.
     /// </summary>
     public EtcdSshTarget? SshTarget { get; init; }
 
@@ -114,8 +114,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         ClusterMembership joining = For(desired, repaired);
         bool isRecorded = await joining.IsRecordedAsync(FinishCommand(repaired), cancellationToken);
 
-        // A healthy member needs no repair, unless its host has a record of an unfinished repair. In that case, an earlier command was
-        // interrupted after it had promoted the member, and the repair must still be finished.
+        // A healthy member normally needs no repair. The exception is a member whose host still records an unfinished repair. That repair
+        // was interrupted after the member had been promoted to a voter, and its remaining steps must still run.
         bool isHealthy = old is { ServingState: EtcdServingState.Serving };
         bool hasOtherData = isHealthy && await HasDivergedDataAsync(cancellationToken);
         if (isHealthy && !hasOtherData && !(isRecorded && there == old))

@@ -3,15 +3,19 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>The result of one preflight check. It does not record which host or member was checked.</summary>
 internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Severity, string Finding, string Remedy = "")
 {
-    /// <summary>The item that was checked, such as a path or a port. It is set only if the preflight check covers several items.</summary>
+    /// <summary>
+    /// The path, port or other item that this result is about. Empty if the preflight check has only one result per host.
+    /// </summary>
     public string Target { get; init; } = "";
 
     public object? Value { get; init; }
 
-    /// <summary>Whether a step of the installation fixes the finding.</summary>
+    /// <summary>Whether installing etcd fixes the problem that this preflight check found.</summary>
     public bool IsFixedByInstall { get; init; }
 
-    /// <summary>The ID of the error that the installation would fail with because of this finding.</summary>
+    /// <summary>
+    /// The ID of the error that the installation would fail with, because of the problem that this preflight check found.
+    /// </summary>
     public string? ErrorId { get; init; }
 
     public static CheckResult Pass(EtcdHostCheckKind check, string finding, object? value = null)

@@ -13,7 +13,8 @@ internal static class ClockCheck
     private static readonly TimeSpan ErrorThreshold = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Evaluates one clock reading per host. Returns one or two check results for each host, in the same order as the readings.
+    /// Checks the hosts' clocks, given one clock reading per host. Returns a list of check results for each host, in the same order as the
+    /// readings.
     /// </summary>
     public static IReadOnlyList<IReadOnlyList<CheckResult>> Evaluate(IReadOnlyList<ClockSample?> samples)
     {

@@ -39,7 +39,7 @@ internal sealed record ClockSample(TimeSpan Offset, TimeSpan Uncertainty)
             return null;
         }
 
-        // If the host printed only whole seconds, assume the middle of that second.
+        // If the host printed its time without a fraction of a second, add half a second to minimize the possible error.
         bool hasFraction = parts is [_, { Length: 9 } digits] && digits.All(char.IsAsciiDigit);
         TimeSpan fraction = hasFraction
             ? TimeSpan.FromTicks(long.Parse(parts[1], CultureInfo.InvariantCulture) / 100)

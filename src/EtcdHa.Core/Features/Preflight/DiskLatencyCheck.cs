@@ -19,12 +19,12 @@ internal static class DiskLatencyCheck
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// Returns the script that measures disk latency, which runs for about 1.5 seconds. The script preallocates its test file, as etcd does
-    /// for its write-ahead log. It uses the times that dd reports, which exclude process startup. With BusyBox, it uses fsync instead of
-    /// fdatasync.
+    /// Returns the script that measures disk write latency. The script runs for about 1.5 seconds. It preallocates its test file, as etcd
+    /// does for its write-ahead log. It takes the write times from dd's output, so they do not include the time to start a process. On
+    /// BusyBox, the script syncs with fsync instead of fdatasync.
     /// </summary>
-    /// <param name="isVerdictEnough">Whether to try a quicker test first, which times batches of ten writes. If every batch takes under 10
-    /// ms, every single write does too.</param>
+    /// <param name="isVerdictEnough">Whether to try a quicker test first, which measures the total time of batches of ten writes. If every
+    /// batch takes less than 10 ms, each single write is also below the 10 ms limit.</param>
     public static string Script(EtcdTopology topology, bool isVerdictEnough) => PreflightFunctions.Nearest + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id

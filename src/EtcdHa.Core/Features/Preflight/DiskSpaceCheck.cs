@@ -15,7 +15,8 @@ internal sealed class DiskSpaceCheck : IHostCheck
     private const long InodeWarningThreshold = 1000;
     private const long InodeErrorThreshold = 50;
 
-    // Also measure the member's existing data, which counts toward the space that the member needs.
+    // Measures the free disk space, and the size of any existing etcd data. Existing data reduces the free space that the member still
+    // needs.
     public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + $$"""
         for path in {{PosixShell.Join(Paths(subject))}}; do
             printf 'space|%s|%s\n' "$(stat -f -c '%a|%S|%d|%c' -- "$(nearest "$path")")" "$path"

@@ -106,8 +106,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
             }
             catch (OperationCanceledException)
             {
-                // Stop waiting for the host to end the temporary process that listens on etcd's ports. That process exits by itself after a
-                // timeout.
+                // Ignore the timeout while stopping the temporary process that listens on etcd's ports. That process soon exits by itself
+                // anyway.
             }
         }
     }
@@ -119,7 +119,7 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
 
     public CheckResult? Image() => Inspection is null ? null : ImageCheck.Evaluate(subject, Inspection, _probe);
 
-    /// <summary>Evaluates the checks that concern only this host, and its connections to the other hosts.</summary>
+    /// <summary>Returns the results of this host's own preflight checks, and of its connection tests to the other hosts.</summary>
     public IEnumerable<CheckResult> Evaluate(IEnumerable<ReachableEndpoint> endpoints)
     {
         if (Inspection is null)

@@ -15,7 +15,7 @@ internal static class ImageCheck
 {
     private const EtcdHostCheckKind Kind = EtcdHostCheckKind.Image;
 
-    // The prefix of the output lines for the sandbox image.
+    // In the output of this check's shell script, the lines about the pod sandbox (pause) image start with this prefix.
     private const string Sandbox = "sandbox-";
 
     /// <summary>

@@ -64,12 +64,13 @@ internal sealed class PortCheck : IHostCheck
         ];
     }
 
-    // Group by port, because etcd may listen on the metrics port at several addresses.
+    // Returns the addresses that the member will listen on, grouped by port. One port can have several addresses: etcd may listen on the
+    // metrics port at more than one address.
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(PreflightSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
-    // Returns the processes that listen on the host. An etcd process that another user owns is never treated as the member's own etcd, even
-    // if its arguments match.
+    // Returns the processes that listen on the host's ports. An etcd process that runs under an unrelated user account is never treated as
+    // this member's etcd, even if it has the member's name and data directory.
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);

@@ -18,15 +18,18 @@ internal static class PreflightFunctions
 
         """;
 
-    /// <summary>Defines <c>last_line</c>, which turns the last line of a program's output into a single output field.</summary>
+    /// <summary>
+    /// Defines the shell function <c>last_line</c>, which prints the last line of its input. The function replaces '|' and carriage returns
+    /// with spaces, so that the line fits into one field of a script's '|'-separated output.
+    /// </summary>
     public const string LastLine = """
         last_line() { tail -n 1 | tr '|\r' '  '; }
 
         """;
 
     /// <summary>
-    /// Defines <c>connect HOST PORT</c>, which tests a TCP connection and prints the exit code and error message. It drops the trailing
-    /// "Invalid argument" line that bash prints.
+    /// Defines the shell function <c>connect HOST PORT</c>, which tries to open a TCP connection. The function prints the exit code and the
+    /// error message of the attempt. It omits the extra "Invalid argument" line that bash prints after the real error.
     /// </summary>
     public const string Connect = LastLine + $$"""
         connect() {

@@ -8,7 +8,9 @@ namespace EtcdHa.Core.Features.Preflight;
 internal sealed record PreflightHost(
     EtcdMember Member, string HostName, ExpectedFiles Expected, HostSession? Session, EtcdHaException? Failure)
 {
-    /// <summary>The facts that were already read from the host while the plan was created; null if there are none.</summary>
+    /// <summary>
+    /// The host's response to the queries that were already sent while the plan was created; null if no queries were sent.
+    /// </summary>
     public HostAnswer? Known { get; init; }
 
     /// <summary>Connects to a member's host. A connection error is returned in the result instead of being thrown.</summary>

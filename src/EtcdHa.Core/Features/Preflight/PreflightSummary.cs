@@ -3,7 +3,9 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>Orders and shortens the results of the preflight checks, so that an operator sees the problems first.</summary>
 internal static class PreflightSummary
 {
-    /// <summary>Sorts the checks of one cluster by severity, the errors first. Checks of equal severity keep their order.</summary>
+    /// <summary>
+    /// Sorts the preflight results of one cluster by severity, with errors first. Results of equal severity keep their order.
+    /// </summary>
     public static IReadOnlyList<EtcdHostCheck> Detailed(IEnumerable<EtcdHostCheck> checks)
         => [.. checks.OrderByDescending(check => check.Severity)];
 

@@ -26,7 +26,10 @@ internal static class ReachabilityCheck
 
     private static string ShellArguments(EtcdMember member) => PosixShell.Join(member.Name, member.DnsName ?? member.Address);
 
-    /// <summary>Evaluates the output of <see cref="Script"/>. Returns one result per endpoint.</summary>
+    /// <summary>
+    /// Parses the output of the TCP connection tests that <see cref="Script"/> ran on one host. Returns one check result for each tested
+    /// member port.
+    /// </summary>
     public static IEnumerable<CheckResult> Evaluate(RemoteAnswer answer, EtcdMember from, IEnumerable<ReachableEndpoint> endpoints)
     {
         ILookup<string, string[]> answers = answer.Rows("reach", 3).ToLookup(f => f[0]);

@@ -6,10 +6,15 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Checks the container runtime that the kubelet will use, and that both use the same cgroup driver.</summary>
+/// <summary>
+/// The preflight check of the container runtime that the kubelet will use. It also checks that the runtime and the kubelet use the same
+/// cgroup driver.
+/// </summary>
 internal sealed class RuntimeCheck : IHostCheck
 {
-    // Reads the cgroup driver that the kubelet is already configured with. The last output line wins, because a flag overrides the file.
+    // Returns a query for the cgroup driver that the kubelet is already configured with. The query prints the driver from the kubelet's
+    // configuration file first, and then the driver from the --cgroup-driver flag. The last printed value is used, because the flag
+    // overrides the file.
     public HostQuery Query(PreflightSubject subject) => new HostQuery($$"""
         for file in {{PosixShell.Join(KubeletOptions.GuideConfigPath, subject.Kubelet.ConfigPath)}}; do
             if [ -f "$file" ]; then sed -n 's/^cgroupDriver: *"\{0,1\}\([a-z]*\).*/kubelet-driver|\1/p' "$file"; fi

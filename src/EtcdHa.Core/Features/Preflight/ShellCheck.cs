@@ -5,7 +5,8 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks that the programs used by later scripts are installed. Running this check also verifies the login, the shell and sudo.
+/// Checks that a host has the standard programs that EtcdHa's shell scripts use. Running this check also shows that the SSH login, the
+/// shell and sudo work.
 /// </summary>
 internal sealed class ShellCheck : IHostCheck
 {

@@ -20,9 +20,9 @@ internal static class TemporaryListener
     public static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// Returns a script that starts a temporary listener on the member's ports and prints those ports. If the host has an etcd manifest, no
-    /// listener is started, so that the ports stay free for etcd. The script uses setsid, so that the listener keeps running when sudo ends
-    /// its session.
+    /// Returns a script that starts a temporary TCP listener on the member's client and peer ports, and prints those ports. If the host has
+    /// an etcd manifest, no listener is started, so that the ports stay free for etcd. The listener is started with setsid, so that it
+    /// keeps running after sudo has exited.
     /// </summary>
     public static string Script(PreflightSubject subject, string marker) => $$"""
         [ ! -e {{PosixShell.Quote(MemberSteps.ManifestPath)}} ] || exit 0
@@ -52,7 +52,10 @@ internal static class TemporaryListener
 
         """;
 
-    /// <summary>Returns a script that stops the listener, waits for it to exit, and prints whether it was still running.</summary>
+    /// <summary>
+    /// Returns a script that stops the temporary TCP listener on etcd's ports and waits for it to exit. The script prints whether the
+    /// listener was still running.
+    /// </summary>
     public static string StopScript(string marker) => HostProcesses.MarkedFunction([marker]) + """
         was=ended signal=TERM tries=0
         ids=$(marked)

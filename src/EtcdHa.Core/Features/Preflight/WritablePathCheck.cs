@@ -6,16 +6,16 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks that root can write to the installation paths and that the SSH user can write to their home directory. The check creates and
-/// removes a temporary directory and file, because the file mode does not reveal mount options, attributes or security modules. Nothing is
-/// written to the manifest folder, because the kubelet runs every file there.
+/// Checks that root can write to the installation paths, and that the SSH user can write to their home directory. The check really creates
+/// and removes a temporary directory and file, because mount options, file attributes or security modules can block writes that the file
+/// mode allows. The check writes nothing to the manifest folder, because the kubelet would run any file in that folder.
 /// </summary>
 internal sealed class WritablePathCheck : IHostCheck
 {
     private const string Home = "~";
 
-    // The script checks the manifest folder with "env test" instead of the shell's built-in test, because BusyBox's built-in test always
-    // reports that root can write.
+    // To check that the manifest folder is writable, the script runs the external test program ("env test"). The shell's built-in test is
+    // not used, because in BusyBox it always reports that root can write.
     public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + PreflightFunctions.LastLine + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe= as=

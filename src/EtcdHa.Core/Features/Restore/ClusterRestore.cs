@@ -32,6 +32,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private RestoreRevisions? _revisions;
     private EtcdQuorum? _verified;
 
+    /// <summary>
+    /// Opens the restore's source (a snapshot or a surviving member), inspects the hosts, and returns the state from which the restore is
+    /// planned.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c>,
     /// <c>RestoreWithoutQuorum</c>.</exception>
     public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
@@ -56,8 +60,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         };
     }
 
-    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>, <c>QuorumRecoverable</c>: the cluster has a quorum, or could regain
-    /// one. <c>SurvivorDataMissing</c>.</exception>
+    /// <summary>Checks that a restore is necessary: the cluster must have lost its quorum, and must be unable to regain it.</summary>
+    /// <exception cref="EtcdClusterException"><c>ClusterHasQuorum</c>: the cluster has a quorum. <c>QuorumRecoverable</c>: the cluster
+    /// could regain its quorum. <c>SurvivorDataMissing</c>: the member to restore from has no data.</exception>
     public async Task RequireQuorumLostAsync(RestoreState state, CancellationToken cancellationToken)
     {
         EtcdQuorum now = (await quorumGuard.ObserveAsync([], cancellationToken)).Quorum;
@@ -66,8 +71,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.ClusterHasQuorum, context.Topology) { Subject = now };
         }
 
-        // Refuse the restore if a majority of the members still have their data. Starting those members would bring the quorum back without
-        // a restore.
+        // Refuse the restore if a majority of the members still have their etcd data. Starting those members would regain the quorum, so a
+        // restore is not needed.
         EtcdMember[] able = DataGroup.Largest(state.Pending.Where(m => !state.IsRestored(m)), m => state.Hosts[m.Name].Data);
         if (able.Length > context.Topology.Members.Count / 2)
         {
@@ -87,8 +92,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         => InstallPhase.RequireSameCaAsync(context, Install(state.Desired, state.Members), cancellationToken);
 
     /// <summary>
-    /// Writes a record of the restore on each host, and checks that each host can run a suitable restore tool (etcdutl or etcdctl). In a
-    /// restore from a surviving member, this runs before that member is stopped.
+    /// Writes a marker file on each host, so that an interrupted restore can be resumed. Also checks that each host can run a suitable
+    /// restore tool (etcdutl or etcdctl). If the cluster is restored from a surviving member, this method runs before that member is
+    /// stopped.
     /// </summary>
     public async Task PrepareAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -169,6 +175,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }, cancellationToken);
     }
 
+    /// <summary>
+    /// Saves the restored cluster's topology in the staging folder and the topology file. Also records on each host that its restored
+    /// member has started.
+    /// </summary>
     /// <returns>The topology of the restored cluster.</returns>
     public async Task<EtcdTopology> RecordAsync(RestoreState state, CancellationToken cancellationToken)
     {
@@ -197,18 +207,20 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         _verified = view.Quorum;
     }
 
-    /// <summary>Deletes the restore's working files, takes the first scheduled backup, and reports the restored cluster.</summary>
+    /// <summary>
+    /// Finishes a restore: deletes the temporary files on the hosts, takes the first scheduled backup, and outputs the result of the
+    /// restore.
+    /// </summary>
     /// <remarks>
-    /// Reports the error <c>RestoreAlreadyFinished</c> if this command resumed an interrupted restore and clients have already written to
-    /// the restored cluster. The cluster's data then no longer equals the snapshot.
+    /// If an interrupted restore is resumed after clients have already written to the restored cluster, the cluster's data no longer equals
+    /// the snapshot. This method then reports the error <c>RestoreAlreadyFinished</c>.
     /// </remarks>
     public async Task CleanUpAsync(RestoreState state, EtcdTopology restored, CancellationToken cancellationToken)
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
 
-        // Get the revision of the snapshot that was restored. If the workstation has no copy of the snapshot, read the copy in the
-        // restore's working folder on a host. Choose a host that still has that folder, because an interrupted cleanup may have deleted it
-        // on some hosts.
+        // Get the revision of the restored snapshot. If the snapshot is not on the workstation, read it from the temporary restore folder
+        // on a host. An interrupted cleanup may have deleted that folder on some hosts, so choose a host that still has the folder.
         DataPosition? position = state.Source.Content is { } content
             ? DataPosition.Of(content)
             : await HostDatabase.PositionAsync(
@@ -217,8 +229,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
         long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).LatestRevision;
 
-        // Take the first scheduled backup only after the restored cluster's revision has been read. A backup writes a key to etcd, and that
-        // write would be mistaken for a write by a client.
+        // Take the first scheduled backup only now, after the cluster's revision was read to detect client writes since the restore. A
+        // backup writes a key to etcd, which raises the revision and would look like a client write.
         if (restored.BackupSchedule is not null)
         {
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
@@ -270,13 +282,13 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
     }
 
-    // Returns the ID that a later command uses to recognize and resume an interrupted restore. The ID includes the etcd image, because
-    // different images can restore different data: only some etcd versions can bump the revision.
+    // Returns the ID by which a later command recognizes an interrupted restore and resumes it. The ID includes the etcd image, because the
+    // restored data depends on the image: only some etcd versions can raise the revision during a restore.
     private static string IdOf(RestoreSource source, EtcdTopology desired)
         => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
-    // Returns the topology with the new initial-cluster-token and the cluster ID that results from it. With the ID recorded, a member that
-    // later loses its data does not bootstrap a separate cluster.
+    // Returns a copy of the topology with the given initial-cluster-token, and with the cluster ID computed from that token. The cluster ID
+    // marks the cluster as existing. Without the ID, a member that later loses its data could bootstrap a separate cluster.
     private static EtcdTopology Bootstrapped(EtcdTopology topology, string token)
     {
         EtcdTopology restored = topology with { InitialClusterToken = token, IsTokenGenerated = false, ClusterId = null };
@@ -297,8 +309,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return null;
         }
 
-        // Start a new restore, instead of resuming the interrupted one, if some restored members have already run while other members are
-        // not restored yet. Resuming would give those other members older data than their peers, under the same cluster ID.
+        // An interrupted restore cannot be resumed if etcd has already run on some restored members while other members are still not
+        // restored. The remaining members would get the same cluster ID as their peers, but older data. In that case, start a new restore.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
         return hasRun && resumed.Pending.Length > 0 ? null : resumed;
@@ -314,7 +326,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.ClusterNameMismatch, request.ClusterName, topology) { Subject = topology };
         }
 
-        // Require the existing CA. The API servers trust it, and a new CA would lock them out.
+        // Fail if the staging folder has no etcd CA. A restore must not create a new CA, because the API servers trust only the existing CA
+        // and could no longer connect to etcd.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
         _snapshot = request.SnapshotPath is { } path ? File.OpenRead(path) : null;
         RestoreSource source = _snapshot is not null ? RestoreSource.Of(_snapshot, topology, request, cancellationToken)
@@ -371,9 +384,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken);
     }
 
-    // Returns two etcd revisions: the newest revision known before the restore, and the higher revision at which the restored cluster
-    // starts. The first call reads the members' old data and caches the result, so it must happen before that data is moved aside. If an
-    // interrupted restore has recorded both revisions on the hosts, the recorded values are used instead.
+    // Returns the newest etcd revision known before the restore, and the higher revision at which the restored cluster starts. If an
+    // interrupted restore saved these revisions on the hosts, the saved values are returned. Otherwise, the first call computes them from
+    // the members' old data and caches them. Make the first call before the old data is moved aside.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions
@@ -387,7 +400,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
     }
 
-    // A snapshot contains the alarms of the old members, which no longer exist. With NOSPACE, the restored cluster would reject writes.
+    // Clears the etcd alarms that the restored cluster inherited from the snapshot. The alarms belong to old members that no longer exist.
+    // An inherited NOSPACE alarm would make the restored cluster reject writes.
     private async Task DisarmAsync(EtcdTopology desired, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdEndpointHealth> rows = await context.StartPoll(context.Settings.HealthTimeout).UntilAsync(

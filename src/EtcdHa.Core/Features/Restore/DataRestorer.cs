@@ -43,8 +43,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         ShortTime, cancellationToken);
 
     /// <summary>
-    /// Makes the member's own database the snapshot to restore from, by creating a hard link to it. etcd must already be stopped and must
-    /// stay stopped, so that the database no longer changes.
+    /// Prepares a restore from this member's own etcd database: creates a hard link named snapshot.db that points to the database file.
+    /// etcd must already be stopped and must stay stopped, so that the database no longer changes.
     /// </summary>
     public Task KeepDatabaseAsync(CancellationToken cancellationToken) => ChangeAsync(
         "keep the member's data",
@@ -52,8 +52,9 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         ShortTime, cancellationToken);
 
     /// <summary>
-    /// Deletes the working files of an interrupted restore if they came from a different snapshot. This can happen in a restore from a
-    /// surviving member, whose data may have changed since the interruption.
+    /// Deletes the files that an interrupted restore left on the host, if those files came from a different snapshot than
+    /// <paramref name="file"/>. The snapshots can differ if the source is a surviving member's database, because that database may have
+    /// changed since the interruption.
     /// </summary>
     public Task DeleteStaleFilesAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
         "delete stale files of an interrupted restore",
@@ -82,10 +83,10 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             LongTime, cancellationToken);
     }
 
-    /// <summary>Builds the member's new data directory next to its current data.</summary>
-    /// <param name="raiseBy">The amount by which to bump the revision, so that watching clients never see it decrease. 0 does not bump
-    /// it.</param>
-    /// <param name="hasChecksum">False if the file has no trailing checksum, as with a member's own database.</param>
+    /// <summary>Restores the snapshot into a new data directory on the member's host. The member's current data is not changed.</summary>
+    /// <param name="raiseBy">The amount to add to the etcd revision, so that watching clients never see the revision decrease. 0 leaves the
+    /// revision unchanged.</param>
+    /// <param name="hasChecksum">Whether the snapshot file ends with a checksum. False if the file is a member's own database.</param>
     public Task BuildAsync(RestoreTool tool, long raiseBy, bool hasChecksum, CancellationToken cancellationToken)
     {
         string[] words =
@@ -109,7 +110,10 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
             LongTime, cancellationToken);
     }
 
-    /// <summary>Moves the old data aside and the new data into its place. etcd must be stopped.</summary>
+    /// <summary>
+    /// Renames the member's old etcd data to keep it as a backup, and moves the restored data into the data directory. etcd must be
+    /// stopped.
+    /// </summary>
     /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: etcd is still running, and nothing was moved.</exception>
     public async Task SwapAsync(CancellationToken cancellationToken)
     {
@@ -143,8 +147,8 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     }
 
     /// <summary>
-    /// Records on the host that members may now be running with the restored data. Does nothing if an interrupted attempt has already
-    /// deleted the restore's working folder on this host.
+    /// Creates a marker file in the restore's working folder on the host. The marker tells a resumed restore that members may already be
+    /// running with the restored data. Does nothing if an earlier, interrupted attempt has already deleted the working folder.
     /// </summary>
     public Task MarkStartedAsync(CancellationToken cancellationToken) => ChangeAsync(
         "record that the restored members are starting",

@@ -26,8 +26,8 @@ internal sealed class RecoveryOptions(ClusterContext context)
             return Numbered([.. targets.Where(s => s.Service != EtcdServingState.Serving).SelectMany(WithQuorum)]);
         }
 
-        // When deciding whether starting the members could restore the quorum, also count hosts that cannot be inspected. Such a host may
-        // still have all its data.
+        // Find the members that could form a quorum if they were started. Include members whose data could not be inspected, because their
+        // data may still be intact.
         MemberData[] able = [.. targets.Where(s => s.Data is null), .. DataGroup.Largest(targets, s => s.Data)];
         bool mayServe = able.Length > context.Topology.Members.Count / 2;
         ILookup<EtcdRecoveryMethod, EtcdRecoveryOption> files = snapshots.Select(FromSnapshot).ToLookup(o => o.Method);
@@ -156,7 +156,7 @@ internal sealed class RecoveryOptions(ClusterContext context)
     {
         public DataPosition? Position { get; init; }
 
-        /// <summary>The reason why a member's data cannot be inspected although its host is reachable.</summary>
+        /// <summary>The error that prevented inspecting the member's etcd data although the member's host is reachable.</summary>
         public EtcdHostException? Obstacle { get; init; }
 
         /// <summary>

@@ -4,8 +4,10 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>Restarts the API servers after a restore, because their caches hold data from before it. A problem with the control plane never
-/// stops the restore of etcd; it is reported afterwards.</summary>
+/// <summary>
+/// Restarts the API servers after etcd has been restored, because their caches still hold data from before the restore. A problem with an
+/// API server never stops the restore. Such problems are reported after the restore.
+/// </summary>
 /// <param name="open">Connects to a control plane host.</param>
 internal sealed class RestoreApiServers(
     EtcdTopology topology, Func<EtcdSshTarget, CancellationToken, Task<ApiServerHost>> open, TimeSpan timeout, RunEvents events,
@@ -83,8 +85,8 @@ internal sealed class RestoreApiServers(
     {
         await host.InspectAsync(cancellationToken);
 
-        // Do not restart an API server that uses none of the restored members. Otherwise, a test restore on other hosts could restart the
-        // production API servers, because a copy of the production topology still lists them.
+        // Restart an API server only if it uses at least one restored member. This rule protects production during a test restore on other
+        // hosts: the test topology may be a copy that still lists the production API servers.
         if (host.Found.Manifest is { } manifest
             && !ControlPlaneInspector.UsesMembers(
                 (await ControlPlaneInspector.InspectApiServerAsync(host.Session, topology, cancellationToken)).Rows))

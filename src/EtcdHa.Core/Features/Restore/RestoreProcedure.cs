@@ -7,8 +7,8 @@ using EtcdHa.Core.Host.DataDirectory;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>
-/// Rebuilds a cluster that has lost its quorum, from a snapshot or from the data of one member. Every host first gets the restored data
-/// next to its old data. Only then are the old members stopped and their data replaced. The restored cluster has a new
+/// Rebuilds a cluster that has lost its quorum, from a snapshot or from the data of one member. First, the restored data is written to
+/// every host, beside the host's old data. Only then are the old members stopped and their data replaced. The restored cluster has a new
 /// initial-cluster-token, so no old member can join it. <see cref="ClusterRestore"/> implements the individual actions.
 /// </summary>
 internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest request) : Procedure<RestoreState>(context)
@@ -43,8 +43,8 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Apply = token => Restore.PrepareAsync(state, token),
             },
 
-            // Disable the members that have no data before the other members stop. If no member with data is running, the members without
-            // data would bootstrap an empty cluster.
+            // Disable the members that have no data before stopping the members that have data. In the opposite order, the members without
+            // data would be left running alone and would bootstrap a new, empty cluster.
             new("disable-empty-members", "Prevent members that have no data from starting")
             {
                 Pending = Change.On(empty, Stop),

@@ -1,7 +1,7 @@
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>The operator's options for a restore. <see cref="Survivor"/> is ignored if <see cref="SnapshotPath"/> is set.</summary>
-/// <param name="ClusterName">The name that the operator typed as a confirmation.</param>
+/// <param name="ClusterName">The cluster name that the operator typed to confirm the restore.</param>
 internal sealed record RestoreRequest(string ClusterName)
 {
     /// <summary>The absolute path of the snapshot to restore.</summary>
@@ -13,14 +13,15 @@ internal sealed record RestoreRequest(string ClusterName)
     /// <summary>The names of members whose hosts are permanently lost.</summary>
     public IReadOnlyCollection<string> LostMembers { get; init; } = [];
 
-    /// <summary>Whether a file without a checksum is accepted.</summary>
+    /// <summary>Whether the restore accepts a snapshot file that has no checksum.</summary>
     public bool SkipsHashCheck { get; init; }
 
-    /// <summary>Whether a snapshot of another cluster is accepted.</summary>
+    /// <summary>Whether the restore accepts a snapshot that was taken from a different cluster.</summary>
     public bool MayBeForeign { get; init; }
 
     /// <summary>
-    /// Whether to restore even if the etcd in the topology's image is too old to raise the restored revision (--bump-revision).
+    /// Whether to restore even if the topology's etcd version is too old to support --bump-revision. That option raises the etcd revision
+    /// during a restore, so that clients never see the revision decrease.
     /// </summary>
     public bool MayKeepRevision { get; init; }
 }

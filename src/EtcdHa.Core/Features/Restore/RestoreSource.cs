@@ -8,7 +8,10 @@ namespace EtcdHa.Core.Features.Restore;
 /// <param name="Id">Identifies the source when a restore is resumed: the file's SHA-256, or the member's name.</param>
 internal sealed record RestoreSource(string Id)
 {
-    /// <summary>The open snapshot file, or null if the surviving member's database has not been downloaded yet.</summary>
+    /// <summary>
+    /// The open file with the data to restore. When the data comes from a surviving member, this is null until that member's database has
+    /// been downloaded.
+    /// </summary>
     public FileStream? File { get; init; }
 
     /// <summary>The information that was read from the snapshot in <see cref="File"/>.</summary>
@@ -16,6 +19,7 @@ internal sealed record RestoreSource(string Id)
 
     public EtcdMember? Survivor { get; init; }
 
+    /// <summary>Checks a snapshot file, and returns it as the source for a restore.</summary>
     /// <param name="file">The snapshot file. It is left open.</param>
     /// <exception cref="EtcdClusterException"><c>SnapshotRejected</c>.</exception>
     public static RestoreSource Of(FileStream file, EtcdTopology topology, RestoreRequest request, CancellationToken cancellationToken)

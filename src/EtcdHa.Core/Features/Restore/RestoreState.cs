@@ -3,14 +3,18 @@ using EtcdHa.Core.Host.DataDirectory;
 
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>The state of a member's host: the old cluster's data and files, and the record of an interrupted restore.</summary>
+/// <summary>
+/// What a restore found on one member's host: the existing etcd data, the member's files, and the progress record of an interrupted
+/// restore, if there is one.
+/// </summary>
 internal sealed record RestoreHost(DataDirectoryState Data, RestoreRecord? Mark, MemberState State)
 {
     public bool MayRun => State.IsRunning || (State.Kubelet.IsRunning && State.Found.Contains(State.Paths.Manifest));
 }
 
-/// <summary>The progress of a restore, according to the hosts.</summary>
-/// <param name="Desired">The topology of the restored cluster, with a new token and cluster ID. A resumed restore keeps both.</param>
+/// <summary>The progress of a restore, as determined by inspecting the members' hosts.</summary>
+/// <param name="Desired">The topology of the restored cluster, which has a new initial-cluster-token and a new cluster ID. A resumed
+/// restore reuses the token and the ID of the interrupted attempt.</param>
 /// <param name="Hosts">The hosts that can be reached, by member name.</param>
 internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, IReadOnlyDictionary<string, RestoreHost> Hosts)
 {
@@ -23,8 +27,9 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
     public EtcdMember[] Missing => [.. Desired.Members.Except(Members)];
 
     /// <summary>
-    /// The members whose data still has to be restored. If the data comes from a surviving member that has not been restored itself yet,
-    /// all reachable members are included. The survivor's data may have changed, so copies that were restored earlier may be outdated.
+    /// The members whose data still has to be restored. There is one special case: the restore's source is a surviving member that has not
+    /// been restored yet. In that case all reachable members are pending, even members that were already restored, because the surviving
+    /// member's data may have changed since it was copied to them.
     /// </summary>
     public EtcdMember[] Pending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
         ? Members
@@ -36,7 +41,8 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
         => DataOwnership.Of(Desired, member, Hosts[member.Name].Data).Owner == EtcdDataOwner.ThisMember;
 
     /// <summary>
-    /// Returns the marker that this restore wrote to a member's host so that it can be resumed, or null if the host has no such marker.
+    /// Returns the progress record that the current restore saved on a member's host. Returns null if the host has no record, or has the
+    /// record of a different restore.
     /// </summary>
     public RestoreRecord? MarkOf(EtcdMember member)
         => Hosts.GetValueOrDefault(member.Name)?.Mark is { } mark && mark.Token == Desired.InitialClusterToken ? mark : null;

@@ -19,7 +19,10 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanBum
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(2);
 
-    /// <summary>Pulls the image if it is missing, and finds the restore tool in it. Does not change the member.</summary>
+    /// <summary>
+    /// Pulls the member's etcd image if the host lacks it, and finds the tool in that image that restores snapshots (etcdutl or etcdctl).
+    /// Does not change the member.
+    /// </summary>
     /// <exception cref="EtcdHostException"><c>RestoreToolUnavailable</c>, and those of <see cref="ImagePuller.PullAsync"/>.</exception>
     public static async Task<RestoreTool> FindAsync(
         HostSession session, MemberTarget target, OperationLog log, CancellationToken cancellationToken)

@@ -7,7 +7,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Creates a report: inspects the hosts, queries the endpoints, and compares with the topology. Changes nothing.</summary>
+/// <summary>
+/// Creates a cluster report by inspecting the hosts, querying the etcd endpoints, and comparing the results with the topology. Changes
+/// nothing.
+/// </summary>
 internal sealed class ClusterReporter(ClusterContext context)
 {
     /// <summary>The API servers' certificates, one entry for each control plane host.</summary>
@@ -66,8 +69,8 @@ internal sealed class ClusterReporter(ClusterContext context)
         return [.. request.Topology.Members.Select(m => seen[m.Name])];
     }
 
-    // Creates the plan of pending changes for the report, or returns the reason why there is no plan. No plan is created if the staging
-    // folder has no certificates, because that plan would wrongly list every file as changed.
+    // Creates the plan that the report shows as pending changes, or returns the reason why no plan could be created. If the staging folder
+    // has no certificates, no plan is created, because the plan would wrongly list every file on the hosts as changed.
     private async Task<(EtcdPlan? Plan, string? Problem)> CompareAsync(
         PlanRequest request, IReadOnlyList<ReportedHost> seen, CancellationToken cancellationToken)
     {

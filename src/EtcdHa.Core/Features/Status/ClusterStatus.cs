@@ -14,8 +14,8 @@ internal static class ClusterStatus
     private const double QuotaWarningRatio = 0.8;
 
     /// <summary>Computes the status of a cluster from the results of its health, backup and certificate checks.</summary>
-    /// <param name="certificateNotAfter">The earliest expiry time of the certificates that the health checks did not see. Null if
-    /// unknown.</param>
+    /// <param name="certificateNotAfter">The earliest expiry time among the certificates that were checked separately from the etcd health
+    /// check. Null if unknown.</param>
     /// <param name="backups">The known backups. Backups of other clusters are ignored.</param>
     /// <param name="schedule">The state of the backup schedule. Null if there is no schedule or the hosts were not queried.</param>
     /// <param name="controlPlane">The API servers' certificates. Null if they were not checked.</param>
@@ -34,8 +34,8 @@ internal static class ClusterStatus
         string[] pending = [.. quorum.Members.Where(m => m.IsLearner || m.Name == m.Id).Select(m => m.Name)];
         (long Size, long Quota)? fullest = Fullest(quorum.Topology, health);
         (ulong? newest, ulong? last) = (health.Max(h => h.RaftIndex), health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex));
-        // Report no lag if the applied index is higher than the Raft index. This can happen during writes, because etcd reads the applied
-        // index later than the Raft index.
+        // Report a lag of zero if the index of the last applied Raft entry is higher than the newest Raft index. This can happen while
+        // clients write, because etcd's status reads the applied index a moment after the Raft index.
         ulong? lag = last > newest ? 0 : newest - last;
         DateTimeOffset? end = health.Select(h => h.CertificateNotAfter).Append(certificateNotAfter).Min();
         string[] problems =
@@ -90,7 +90,7 @@ internal static class ClusterStatus
         };
     }
 
-    /// <summary>The quorum of a cluster that could not be queried.</summary>
+    /// <summary>Returns the quorum status to report for a cluster that could not be queried.</summary>
     /// <param name="reason">Why the query failed.</param>
     public static EtcdQuorum Nothing(EtcdTopology topology, string reason) => new()
     {
@@ -110,8 +110,8 @@ internal static class ClusterStatus
             : hasProblems ? EtcdClusterState.Degraded
             : EtcdClusterState.Ok;
 
-    // Checks whether the quorum is lost. If a member times out but still reports a leader, the quorum does not count as lost: the host or
-    // the workstation is only slow.
+    // Checks whether the cluster has lost its quorum. The quorum does not count as lost if a member's health check times out but the member
+    // still reports a leader. In that case, the member's host or the workstation is merely slow.
     private static bool IsLost(EtcdQuorum quorum)
     {
         EtcdQuorumMember[] reached = Reached(quorum);
@@ -121,8 +121,8 @@ internal static class ClusterStatus
     private static EtcdQuorumMember[] Reached(EtcdQuorum quorum)
         => [.. quorum.Members.Where(m => !m.IsLearner && m.Health?.MemberId is not null)];
 
-    // Returns whether the member's list of alarms can be trusted. If a disk stalls, the alarms cannot be read, and the list is empty even
-    // if alarms are active.
+    // Returns whether the list of etcd alarms in a member's health result is complete. If the member's disk stalls, its alarms cannot be
+    // read, so the list is empty even if alarms are active.
     private static bool IsComplete(EtcdEndpointHealth? health)
         => health is { MemberId: not null, Healthy: true } or { Alarms.Count: > 0 };
 
@@ -132,8 +132,8 @@ internal static class ClusterStatus
                 h.DbSize!.Value, h.DbSizeQuota ?? EtcdQuota.Of(topology, h.Member ?? topology.Members[0])))
             .MaxBy(db => (double)db!.Value.Size / db.Value.Quota);
 
-    // Returns the cluster ID, which is used to find the backups that belong to the cluster. A restore changes the cluster ID, so backups
-    // from before a restore no longer count.
+    // Returns the cluster ID, which is used to find the cluster's backups. A restore changes the cluster ID, so backups from before a
+    // restore are no longer treated as backups of this cluster.
     private static string? IdOf(EtcdQuorum quorum) => quorum.ClusterId
         ?? (EtcdIds.AreKnown(quorum.Topology) ? EtcdIds.Hex(EtcdIds.ClusterId(quorum.Topology)) : null);
 

@@ -41,8 +41,9 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    // Returns the quorum status with added problems that would appear when a member next starts, such as --force-new-cluster. Each member's
-    // manifest is checked. If the member's host was not inspected, the command line of the running etcd is checked instead.
+    // Returns the cluster's quorum status, and adds a problem for each setting that will cause harm when a member next starts, such as
+    // --force-new-cluster. The settings are read from the member's manifest. If the member's host was not inspected, they are read from the
+    // command line of the running etcd.
     private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
     {
         Problems =
@@ -72,8 +73,8 @@ internal sealed class ClusterStatusReader(
         ClusterHosts? hosts = throughSsh ? allHosts : null;
         var probe = new HealthProbe(new EtcdHealthClient(), throughSsh ? pooled : null, targets);
 
-        // Give each member 40% of the cluster's status timeout, because two timeouts can occur in sequence. The members of the topology are
-        // queried first. Members that appear only in etcd's member list are queried afterwards.
+        // The members are queried in two rounds: first the members of the topology, then any members that appear only in etcd's member
+        // list. Both rounds can time out, so each round gets only 40% of the timeout for the whole status query.
         TimeSpan memberTime = time * 0.4;
         await using var health = new EtcdClusterClient(probe, hosts, stagingPath, memberTime);
         using var queryLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -82,8 +83,8 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, queryLimit.Token);
         Task<DateTimeOffset?> ending = health.EarliestCertificateExpiryAsync(topology, queryLimit.Token);
 
-        // Give the backup and control plane checks 80% of the status timeout. If a host cannot be checked in time, the cluster is reported
-        // as Degraded.
+        // The checks of the backup schedule and the control plane may use 80% of the timeout for the whole status query. If a host does not
+        // answer these checks in time, the cluster is reported as Degraded.
         TimeSpan hostTime = time * 0.8;
         using var hostLimit = new CancellationTokenSource(hostTime);
         Task<EtcdBackupSchedule?> saving = topology.BackupSchedule is null
@@ -92,8 +93,9 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
-        // Once the members have answered or timed out, give the optional checks (certificate expiry and --force-new-cluster) only another
-        // 10% of the status timeout. These checks often hang, because a firewall drops traffic to the peer port or a host is down.
+        // Wait until the members have answered or timed out. Then allow the optional checks (certificate expiry and --force-new-cluster)
+        // another 10% of the timeout for the whole status query. The limit is short because these checks hang if a host is down or a
+        // firewall drops traffic to the peer port.
         await Task.WhenAny(observing);
         queryLimit.CancelAfter(time * 0.1);
         await Task.WhenAll(observing, ending, saving, forcing, controlPlane);
@@ -110,8 +112,8 @@ internal sealed class ClusterStatusReader(
         return Evaluate(stagingPath, quorum, await ending, await saving, await controlPlane);
     }
 
-    // Query the hosts even if the topology has no backup schedule: older EtcdHa versions installed backup timers without recording them in
-    // the topology.
+    // Reads the status of the backup timers on the hosts. The hosts are queried even if the topology has no backup schedule, because older
+    // EtcdHa versions installed backup timers without recording them in the topology.
     private async Task<EtcdBackupSchedule?> ScheduleAsync(
         EtcdTopology topology, ClusterHosts? hosts, CancellationToken queryLimit, CancellationToken cancellationToken)
     {

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Status;
 /// <param name="Failure">Why the host could not be checked. Null if it was checked.</param>
 internal sealed record ControlPlaneCheck(string Host, IReadOnlyList<EtcdCertificateStatus> Certificates, string? Failure = null)
 {
-    /// <summary>What needs attention on this host.</summary>
+    /// <summary>The problems and warnings about the API server's etcd certificates on this control plane host.</summary>
     public IEnumerable<ReportFinding> Findings => Failure is not null
         ? [new(ReportSeverity.Problem, Host, $"the API server's client certificate was not checked: {Failure}")]
         : Certificates.SelectMany(certificate => certificate.Findings.Select(finding => new ReportFinding(

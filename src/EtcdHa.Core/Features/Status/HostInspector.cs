@@ -25,8 +25,8 @@ internal static class HostInspector
         HostAnswer answer = await session.QueryAsync(
             [files, kubelet, new HostQuery("") { Steps = pod }, ReportQuery.Query, HostEtcd.ManifestQuery], cancellationToken);
 
-        // Copy the bootstrap flags, such as --initial-cluster, from the host's manifest into the desired manifest. They date from the
-        // member's first start, and must not be reported as drift.
+        // The --initial-cluster* flags in the host's manifest keep their values from the member's first start. Accept those values as the
+        // desired ones, so that the report does not show them as configuration drift.
         string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
         pod = MemberSteps.StaticPod(target.Topology, target.Member, kept);
         return new ReportedHost(
@@ -39,12 +39,13 @@ internal static class HostInspector
             Certificates(target, expected, answer));
     }
 
-    // Returns whether the cluster report lists a file or folder. The folders that contain the manifest and the kubelet drop-in are not
-    // listed, because EtcdHa requires no particular owner or mode for them.
+    // Checks whether a file or folder should appear in the cluster report. Two folders are left out: the static pod folder and the
+    // kubelet's drop-in folder. EtcdHa requires no particular owner or mode for these two folders.
     private static bool IsOfMember(StepChange change) => change.Step is FileStep or DirectoryStep { Enforce: true };
 
-    // Returns the report rows for the kubelet's files. Their desired content depends on the kubelet version. If the host has no supported
-    // kubelet, the kubelet's systemd unit is reported as invalid instead.
+    // Returns the rows of the cluster report for the kubelet's drop-in and configuration file. The desired content of these files depends
+    // on the kubelet version. So if the host has no supported kubelet version, the result is instead a row that marks the kubelet's systemd
+    // unit as invalid.
     private static IEnumerable<ReportFile> KubeletFiles(EtcdMember member, HostQuery<KubeletDecision> kubelet, HostAnswer answer)
     {
         try

@@ -1,6 +1,8 @@
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>The scheduled backups on the hosts, and the backups on the workstation.</summary>
+/// <summary>
+/// The backup section of a cluster report. It describes the backup schedule on the hosts and the backup files on the workstation.
+/// </summary>
 internal sealed class ReportBackups(EtcdBackupSchedule? schedule, IEnumerable<EtcdBackup> backups)
 {
     public string? ScheduleState { get; } = schedule?.State.ToString();

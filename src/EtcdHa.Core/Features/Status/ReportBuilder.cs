@@ -4,7 +4,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Status;
 
 /// <summary>
-/// Builds a report from the collected facts. Has no side effects: the caller supplies the time and the workstation's details.
+/// Builds the cluster report from the facts that were collected from the hosts and from etcd. This class performs no I/O: even the current
+/// time and the workstation's details are passed in by the caller.
 /// </summary>
 internal static class ReportBuilder
 {
@@ -33,8 +34,8 @@ internal static class ReportBuilder
         return report with { Summary = ReportSummarizer.Of(report, material) };
     }
 
-    // Returns the distinct etcd versions of the members. The image tags in the manifests are included, so that a member that does not
-    // answer is also covered.
+    // Returns the distinct etcd versions of the members. Versions are taken from the members' health responses and from the image tags in
+    // their manifests. The image tag supplies the version of a member that does not respond.
     private static IEnumerable<Version> Versions(ReportMaterial material) => material.Health.Select(row => row.Version)
         .Concat(material.Hosts.Select(host => host.Host.Image)).OfType<string>()
         .Select(EtcdImage.VersionIn).OfType<Version>().Distinct().Order();

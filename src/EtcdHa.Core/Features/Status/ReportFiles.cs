@@ -2,7 +2,7 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>The output files of a report.</summary>
+/// <summary>The HTML file and the JSON file that a cluster report is written to.</summary>
 internal sealed class ReportFiles
 {
     /// <summary>The name of the JSON Schema file, which is written next to a JSON report.</summary>
@@ -14,9 +14,11 @@ internal sealed class ReportFiles
     private readonly string? _html;
     private readonly string? _json;
 
-    /// <summary>Chooses the file names. Does not access the disk.</summary>
-    /// <param name="path">An absolute path. For <see cref="EtcdReportFormat.Both"/>, an .html or .json extension is removed, and both
-    /// extensions are added.</param>
+    /// <summary>
+    /// Derives the paths of a cluster report's HTML and JSON files from the path that the user specified. Does not access the disk.
+    /// </summary>
+    /// <param name="path">The absolute path of the report. If both formats are requested, any .html or .json extension is removed from this
+    /// path, and each file gets its own extension.</param>
     public ReportFiles(string path, EtcdReportFormat format)
     {
         bool isJson = path.EndsWith(JsonExtension, StringComparison.OrdinalIgnoreCase);
@@ -30,10 +32,13 @@ internal sealed class ReportFiles
         };
     }
 
-    /// <summary>The absolute paths of the report files, without the schema.</summary>
+    /// <summary>The absolute paths of the HTML report and the JSON report, if requested. The JSON Schema file is not included.</summary>
     public IReadOnlyList<string> Paths => [.. new[] { _html, _json }.OfType<string>()];
 
-    /// <summary>Fails if a file exists. The content is not compared, because a new report always differs from an old one.</summary>
+    /// <summary>
+    /// Throws if the HTML or JSON report file already exists. The existing content is not compared with the new report, because two reports
+    /// always differ.
+    /// </summary>
     /// <exception cref="EtcdStagingException"><c>FileAlreadyExists</c>.</exception>
     public void RequireFree()
     {

@@ -3,7 +3,7 @@ namespace EtcdHa.Core.Features.Status;
 internal sealed record ReportMaterial(
     EtcdTopology Topology, IReadOnlyList<ReportedHost> Hosts, IReadOnlyList<EtcdEndpointHealth> Health, ReportOrigin Origin)
 {
-    /// <summary>Why the endpoints were not queried. Null if they were queried.</summary>
+    /// <summary>The reason why the health of the etcd endpoints was not checked for the report. Null if the health was checked.</summary>
     public string? HealthProblem { get; init; }
 
     /// <summary>The API servers' certificates, one entry for each control plane host.</summary>

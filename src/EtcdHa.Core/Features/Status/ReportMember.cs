@@ -14,7 +14,10 @@ internal sealed class ReportMember(EtcdMemberIdentity identity, ReportHost host,
     public ReportHealth? Health { get; } = health is null ? null : new(health);
 }
 
-/// <summary>The facts about a member's host. A fact that the host did not report is null.</summary>
+/// <summary>
+/// The details of a member's host that the cluster report shows, such as the operating system. A property is null if the host did not
+/// provide the value.
+/// </summary>
 internal sealed record ReportHost
 {
     public required string? SshTarget { get; init; }

@@ -6,8 +6,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Queries a host's name, operating system, etcd image and container runtime version. The script changes nothing, and returns
-/// only the image name from the manifest.</summary>
+/// <summary>
+/// Queries a host's name, operating system, etcd image and container runtime version for the cluster report. The query changes nothing on
+/// the host. Of the etcd manifest, only the image name is sent to the workstation.
+/// </summary>
 internal static class ReportQuery
 {
     private static readonly string Script = KubeletFacts.AnswerFunction + $$"""
@@ -20,8 +22,8 @@ internal static class ReportQuery
         """;
 
     /// <summary>
-    /// The query that collects a host's details for the report. The etcd image digest is not included, because reading it needs a second
-    /// query.
+    /// The query that collects a host's details, such as its operating system, for the cluster report. The digest of the etcd image is not
+    /// collected here, because a separate query reads it.
     /// </summary>
     public static HostQuery<ReportHost> Query { get; } = new(Script, Read)
     {

@@ -23,7 +23,9 @@ internal static class ReportText
         _ => string.Create(CultureInfo.InvariantCulture, $"{Math.Floor(seconds / 60):0} min {Math.Floor(seconds % 60):0} s"),
     };
 
-    /// <summary>Formats hours, such as <c>8760 h</c>, followed by the equivalent in years or days.</summary>
+    /// <summary>
+    /// Formats a number of hours. From 48 hours on, the equivalent in days or years is appended, as in <c>8760 h (365 days)</c>.
+    /// </summary>
     public static string Hours(double hours) => hours switch
     {
         >= 2 * 8760 => string.Create(CultureInfo.InvariantCulture, $"{hours:0.##} h ({hours / 8760:0.#} years)"),
@@ -35,7 +37,7 @@ internal static class ReportText
     public static string Counted(int count, string noun)
         => string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count is 1 or -1 ? "" : "s")}");
 
-    /// <summary>Seconds, rounded to a tenth of a millisecond.</summary>
+    /// <summary>Converts a duration to seconds, rounded to four decimal places.</summary>
     public static double Seconds(TimeSpan time) => Math.Round(time.TotalSeconds, 4);
 
     public static string? NullIfEmpty(string? text) => string.IsNullOrEmpty(text) ? null : text;

@@ -28,8 +28,8 @@ internal static class StatusMetrics
     ];
 
     /// <summary>
-    /// Formats the status of clusters as Prometheus metrics. If two clusters have the same name and address, for example at different
-    /// sites, only the cluster in the worse state is written. node_exporter would reject a file with duplicate samples.
+    /// Formats the status of clusters as Prometheus metrics. Two clusters can have the same name and address, for example at different
+    /// sites. In that case, only the less healthy cluster is included, because node_exporter rejects a file with duplicate samples.
     /// </summary>
     public static IEnumerable<string> Lines(IEnumerable<EtcdClusterStatus> clusters)
     {

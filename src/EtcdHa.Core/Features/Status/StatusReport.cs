@@ -6,7 +6,10 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Writes the status of clusters for monitoring systems. The cluster in the worst state comes first.</summary>
 internal static class StatusReport
 {
-    /// <summary>The text, without a final newline, and the exit code for a monitoring plugin.</summary>
+    /// <summary>
+    /// Formats the status of clusters as JSON, Prometheus metrics or Nagios output. Returns the text, without a final newline, and the exit
+    /// code that a monitoring plugin should use.
+    /// </summary>
     public static (string Text, int ExitCode) For(EtcdStatusFormat format, IEnumerable<EtcdClusterStatus> clusters)
     {
         EtcdClusterStatus[] sorted = Sorted(clusters);
@@ -26,8 +29,8 @@ internal static class StatusReport
         || cluster.Quorum.Members.Any(m => m is { ServingState: EtcdServingState.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
 
     /// <summary>
-    /// Returns the given list of values that the members reported. Returns null, meaning "unknown", if the list is empty and no member
-    /// answered the status request.
+    /// Distinguishes an empty list of status values from an unknown list. Returns null (unknown) if <paramref name="list"/> is empty and no
+    /// member answered the status request. Otherwise, returns the list unchanged.
     /// </summary>
     public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
         => cluster.Versions.Count > 0 || list.Count > 0 ? list : null;
@@ -38,8 +41,8 @@ internal static class StatusReport
             .ThenBy(Endpoint, StringComparer.Ordinal),
     ];
 
-    // As in etcd's alerts (contrib/mixin), a failed member is a warning, and a lost quorum or a full database is critical.
-    // An empty list of clusters is UNKNOWN, so that a broken job does not report OK.
+    // Returns the Nagios exit code. A failed member is WARNING, and a lost quorum or a full database is CRITICAL, as in etcd's own alert
+    // rules (contrib/mixin). If no cluster was checked, the result is UNKNOWN, so that a broken monitoring job does not report OK.
     private static int ExitCode(EtcdClusterStatus[] clusters)
         => clusters.Any(s => s.State == EtcdClusterState.NoQuorum || s.Alarms.Count > 0) ? 2
             : clusters.Length == 0 || clusters.Any(s => s.State == EtcdClusterState.Unknown) ? 3
@@ -100,7 +103,8 @@ internal static class StatusReport
     private static string[] Figure(string label, double? value, string unit = "")
         => value is { } known ? [string.Create(CultureInfo.InvariantCulture, $"{label}={known:0.#}{unit}")] : [];
 
-    // Returns the notes of all cluster statuses as output lines. A note that several clusters share gets only one line.
+    // Returns one output line for each distinct entry in the clusters' Notes property. If several clusters have the same entry, its line
+    // says how many.
     private static IEnumerable<string> Notes(EtcdClusterStatus[] clusters) => clusters.SelectMany(s => s.Notes).GroupBy(note => note)
         .Select(same => clusters.Length == 1 ? $"Note: {same.Key}" : $"Note for {same.Count()} of {clusters.Length} clusters: {same.Key}");
 

@@ -75,7 +75,8 @@ internal static class StatusSummary
                 cluster.State == EtcdClusterState.NoQuorum ? "List the recovery options:" : "If quorum is lost, list the recovery options:",
                 CommandText.For(cluster.Topology, "Get-EtcdRecoveryOption"));
 
-            // Suggest only recovery commands, because the cluster has no quorum and the other troubleshooting commands need one.
+            // The cluster has no quorum, so suggest only the recovery commands above. The troubleshooting commands below work only if the
+            // cluster has quorum.
             yield break;
         }
 

@@ -8,8 +8,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Uninstall;
 
 /// <summary>
-/// Removes a member from its host, even a partly installed one. Removes the manifest first, waits for etcd to exit, and then removes the
-/// other files. Files are moved aside, not deleted.
+/// Uninstalls a member from its host, even if the member is only partly installed. The etcd manifest is removed first, and the member's
+/// other files are removed after etcd has exited. Removed files are renamed, not deleted.
 /// </summary>
 internal static class MemberRemover
 {
@@ -47,8 +47,11 @@ internal static class MemberRemover
         };
     }
 
-    /// <summary>Removes the manifest and waits for etcd to exit. Does nothing if there is no manifest and etcd is not running.</summary>
-    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back.</exception>
+    /// <summary>
+    /// Stops etcd by removing its static pod manifest, and waits for etcd to exit. Does nothing if the host has no manifest and etcd is not
+    /// running.
+    /// </summary>
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, so the manifest was put back.</exception>
     public static async Task<IEnumerable<EtcdStepResult>> StopAsync(
         HostSession session, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
     {
@@ -73,7 +76,8 @@ internal static class MemberRemover
         return Results(answer);
     }
 
-    // The script ignores signals, so that it cannot be interrupted between removing the kubelet's drop-in and restarting the kubelet.
+    // Returns the script that moves a member's remaining files aside after etcd has stopped. The script ignores signals, so that it cannot
+    // be interrupted after it has removed the kubelet's drop-in but before it has restarted the kubelet.
     private static string RemainingFilesScript(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}

@@ -19,8 +19,8 @@ internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, Kub
     public IReadOnlyList<string> Kubelet => [options.DropInPath, options.ConfigPath];
 
     /// <summary>
-    /// The kubelet's <c>--config</c> argument for this member. A running kubelet that has this argument uses the member's kubelet
-    /// configuration.
+    /// The <c>--config</c> argument that points the kubelet to the KubeletConfiguration file of this member. If a running kubelet has this
+    /// argument, it is using that file.
     /// </summary>
     public string KubeletArgument => "--config=" + options.ConfigPath;
 

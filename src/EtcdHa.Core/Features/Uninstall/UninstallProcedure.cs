@@ -15,7 +15,9 @@ internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnl
     /// <summary>The effect of stopping the members on the quorum, or null if none of them is running.</summary>
     public EtcdQuorumDecision? Effect { get; init; }
 
-    /// <summary>Whether running members will be stopped while the cluster must keep its quorum.</summary>
+    /// <summary>
+    /// Whether the uninstall stops running members of a cluster that remains in service, and so must not break the quorum.
+    /// </summary>
     public bool MustKeepQuorum { get; init; }
 
     public EtcdMember[] Running => [.. Hosts.Where(host => host.IsRunning).Select(host => host.Member)];
@@ -48,8 +50,8 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
                 Verify = token => QuorumGuard.WaitUntilSafeToStopAsync(state.Running, token),
             }.When(state.MustKeepQuorum),
 
-            // Uninstalling the members also removes their backup timers. Save the timers' schedule in the topology first, so that a later
-            // restore can install them again.
+            // Save the backup schedule in the topology before uninstalling the members, because the uninstall removes their backup timers.
+            // A later restore uses the saved schedule to install the timers again.
             new Phase("record-backup-schedule", "Record the schedule of the backup timers")
             {
                 Pending = Change.OnWorkstation("update the topology"),
@@ -78,7 +80,8 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
             members, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
         var state = new UninstallState([.. members.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
 
-        // Report the hosts that have no member installed as unchanged. For these hosts, RemoveAsync changes nothing.
+        // Call RemoveAsync for the hosts that have no member installed. The call changes nothing on these hosts; it only reports them as
+        // Unchanged.
         await RemoveAsync([.. state.Hosts.Where(host => !host.IsPresent)], "", cancellationToken);
         if (state.Running.Length == 0)
         {
@@ -90,8 +93,8 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
         {
             Effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, state.Running), view, TimeSpan.Zero),
 
-            // Even when the whole topology is uninstalled, the quorum must be kept if the cluster has members that the topology does not
-            // list, because those members keep running.
+            // The quorum must be kept if any member keeps running. That is the case if only some members are uninstalled, or if the cluster
+            // has members that the topology does not list.
             MustKeepQuorum = !endsCluster || view.Quorum.Members.Any(m => m.Member is null),
         };
     }

@@ -16,8 +16,8 @@ internal static class ClusterDowngrade
     // checks its storage version every 5 s.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(30);
 
-    // How long to keep checking the members' status after a request to enable or cancel the downgrade, because etcd's reply is unreliable:
-    // an error may only be a lost response, and etcd 3.6 reports success for a cancellation that failed.
+    // How long to keep checking the members' status after asking etcd to enable or cancel a downgrade. etcd's reply alone is unreliable. A
+    // request that returned an error may still have been applied, and etcd 3.6 reports success even if a cancellation failed.
     private static readonly TimeSpan ConfirmationDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -71,8 +71,8 @@ internal static class ClusterDowngrade
         }
     }
 
-    // Checks whether a member reports the requested downgrade state. A member that already runs the older etcd version counts as done,
-    // although it reports no downgrade target.
+    // Checks whether a member has applied the request to enable a downgrade, or to cancel it if the target version is null. A member that
+    // already runs the target version counts as done, even though it reports no downgrade in progress.
     private static bool IsDone(EtcdEndpointHealth row, Version? target) => target is null
         ? row.DowngradeTarget is null
         : EtcdImage.MinorOf(row.Version) == target.Minor

@@ -13,8 +13,9 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>
-/// Runs the checks before and after an upgrade or downgrade of etcd. This class does not change the members. An upgrade has one or more
-/// stages (<see cref="Hops"/>), and a separate installation plan applies each stage.
+/// Runs the checks before and after an upgrade or downgrade of etcd. This class also lists the stages of the upgrade (<see cref="Hops"/>),
+/// such as one stage per intermediate etcd version. It does not change the members itself: the caller runs one installation plan for each
+/// stage.
 /// </summary>
 /// <param name="view">The current state of the cluster, including all hosts.</param>
 /// <param name="desired">The desired topology, from <see cref="UpgradePath.Desired"/>.</param>
@@ -43,38 +44,44 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public bool MayDowngrade { get; init; }
 
     /// <summary>
-    /// Whether the desired etcd minor version is older than the version of the stored data. If so, etcd must convert the data first.
+    /// Whether the members' data was written for a newer etcd minor version than the desired version. If so, etcd must convert the data to
+    /// the older format before the desired version is installed.
     /// </summary>
     public bool DowngradesData => VersionOf(desired)?.Minor < view.DataMinor;
 
     /// <summary>
-    /// Checks whether etcd must convert its data for an older etcd version before the given stage of the downgrade starts.
+    /// Checks whether etcd must convert its data to the format of an older etcd minor version before the topology <paramref name="hop"/> is
+    /// installed on the members.
     /// </summary>
     public bool DowngradesDataBefore(EtcdTopology hop) => DowngradesData && hop == Last;
 
-    /// <summary>Checks whether the given stage of the upgrade takes any member to a newer etcd minor version.</summary>
+    /// <summary>Checks whether installing the topology <paramref name="hop"/> upgrades any member to a newer etcd minor version.</summary>
     public bool RaisesMinor(EtcdTopology hop)
         => VersionOf(hop)?.Minor > (Hops.TakeWhile(earlier => earlier != hop).Select(VersionOf).LastOrDefault() ?? _oldest)?.Minor;
 
-    /// <summary>Whether the upgrade goes from etcd 3.5 to 3.6, which does not start if the v2 store contains client data.</summary>
+    /// <summary>
+    /// Whether the upgrade must check etcd's v2 store. This applies to an upgrade from etcd 3.5 to 3.6, because etcd 3.6 does not start if
+    /// the v2 store contains client data.
+    /// </summary>
     public bool ChecksV2Store => _oldest?.Minor <= EtcdUpgrade.LastWithV2Store
         && VersionOf(desired)?.Minor > EtcdUpgrade.LastWithV2Store;
 
     /// <summary>
-    /// The topology that first installs the desired etcd version, after any intermediate versions. Once all members run this topology, the
-    /// upgrade can no longer be rolled back.
+    /// An upgrade installs a sequence of topologies. This is the first topology in that sequence that has the desired etcd version. Once
+    /// all members run this topology, the upgrade can no longer be rolled back.
     /// </summary>
     public EtcdTopology Last => Hops.First(hop => hop.ImageTag == desired.ImageTag);
 
     /// <summary>
-    /// Whether this upgrade must first cancel an unfinished downgrade. That is the case if the downgrade's target is an older etcd minor
-    /// version than this upgrade installs.
+    /// Whether an unfinished etcd downgrade must be canceled before this upgrade starts. This is true if the upgrade installs a newer etcd
+    /// minor version than the downgrade's target version.
     /// </summary>
     public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
     /// <summary>
-    /// An unhealthy member that may just need more time to start after an interrupted upgrade; null if there is none. The member's manifest
-    /// must have one of two etcd versions: the version that the upgrade installs next, or the oldest version that any member runs.
+    /// An unhealthy member that may still be starting after an interrupted upgrade; null if there is none. A member qualifies if its
+    /// kubelet is running and its manifest has an expected etcd version. The expected versions are the oldest version that any member runs,
+    /// and the version that the upgrade installs next.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
@@ -90,30 +97,30 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         return [.. Running(view).Where(m => m.Version != version).Select(m => m.Member)];
     }
 
-    /// <summary>Describes the running versions, each with its members.</summary>
+    /// <summary>Lists which members run which etcd version, such as <c>infra0, infra1: 3.5.32; infra2: 3.6.11</c>.</summary>
     public static string Versions(ClusterView view) => string.Join("; ", Running(view).GroupBy(m => m.Version).OrderBy(g => g.Key)
         .Select(g => $"{string.Join(", ", g.Select(m => m.Member))}: {g.Key}"));
 
     /// <summary>
-    /// Checks whether the requested change of the etcd version starts or continues a downgrade. Returns false if the change undoes an
-    /// unfinished downgrade, by returning to the newest etcd version that any member has.
+    /// Checks whether changing to the desired etcd version starts or continues a downgrade. Rolling back an unfinished downgrade does not
+    /// count as a downgrade.
     /// </summary>
     /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade.</param>
     public bool IsDowngradeDirection(bool wasBegun)
         => DowngradesData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
 
     /// <summary>Checks whether an etcd downgrade is in progress.</summary>
-    /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade. etcd's own status is not enough: etcd does not track a
-    /// downgrade to an older patch release. It also stops reporting a downgrade to an older minor version when a downgraded member becomes
-    /// the leader.</param>
+    /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade. This record is needed because etcd does not always
+    /// report a downgrade. etcd never reports a downgrade between patch releases. etcd also stops reporting a downgrade between minor
+    /// versions as soon as a downgraded member becomes the leader.</param>
     private static bool IsDowngrade(ClusterView view, bool wasBegun)
         => DowngradeMinor(view) is not null || (wasBegun && All(view).Distinct().Count() > 1);
 
     /// <summary>
-    /// Returns the topology that rolls back an unfinished upgrade or downgrade. That topology has the etcd version of the members that have
-    /// not been changed yet. Returns null if every member has been changed.
+    /// Returns the topology to install in order to roll back an unfinished upgrade or downgrade. The returned topology has the original
+    /// etcd version, taken from a member that still has that version. Returns null if no member still has the original version.
     /// </summary>
-    /// <param name="wasDowngradeBegun">See <see cref="IsDowngrade"/>.</param>
+    /// <param name="wasDowngradeBegun">Whether EtcdHa has recorded the start of a downgrade.</param>
     public static EtcdTopology? RollbackTarget(ClusterView view, bool wasDowngradeBegun)
     {
         EtcdTopology topology = view.Quorum.Topology;
@@ -136,7 +143,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     }
 
     /// <summary>
-    /// Pulls the etcd images of all stages of the upgrade on every host, including hosts whose member keeps its etcd version for now.
+    /// Pulls every etcd image that the upgrade needs, including the images of intermediate etcd versions. The images are pulled on every
+    /// host, even if the host's member will not be upgraded until a later command.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ImageDigestMismatch</c>: the same tag has different digests on different hosts.</exception>
     public async Task PullAsync(ClusterContext context, CancellationToken cancellationToken)
@@ -167,8 +175,9 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
     public IEnumerable<EtcdUpgradeCheck> Evaluate()
     {
-        // Find the unhealthy members to which an interrupted upgrade gave an etcd version that does not start. These members cause only a
-        // warning, because this upgrade replaces that version. Any other unhealthy member causes an error.
+        // An interrupted upgrade can leave a member with a manifest whose etcd version does not start. Such an unhealthy member causes only
+        // a warning, because the current command replaces that manifest. A member that is unhealthy with an expected etcd version causes an
+        // error.
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
@@ -226,7 +235,9 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
     }
 
-    /// <summary>The upgrade path as text: <c>from etcd 3.5.16 to 3.5.32, then 3.6.11</c>.</summary>
+    /// <summary>
+    /// A description of the etcd versions that the upgrade passes through, such as <c>from etcd 3.5.16 to 3.5.32, then 3.6.11</c>.
+    /// </summary>
     public string Description
     {
         get
@@ -241,10 +252,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private IEnumerable<(EtcdTopology Hop, EtcdTopology Before)> Steps => Hops.Zip(Hops.Prepend(Now));
 
     /// <summary>
-    /// Waits until the cluster version matches the new version and no downgrade is in progress. etcd raises the cluster version once all
-    /// members are upgraded.
+    /// Waits until etcd's cluster version matches the topology's etcd version, and no downgrade is in progress. etcd raises its cluster
+    /// version after all members have been upgraded.
     /// </summary>
-    /// <returns>False if that did not happen within 30 s, or if no member reported the cluster version.</returns>
+    /// <returns>False if the wait timed out after 30 seconds, or if no member reported the cluster version.</returns>
     public static async Task<bool> WaitForClusterVersionAsync(
         IEtcdClusterClient health, EtcdTopology topology, TimeProvider clock, CancellationToken cancellationToken)
     {
@@ -258,7 +269,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         }
     }
 
-    // Returns the version in the member's manifest, whether or not etcd is running.
+    // Returns the etcd version in the member's static pod manifest, whether or not etcd is running.
     private static Version? Installed(ClusterView view, EtcdMember member)
         => view.Hosts.GetValueOrDefault(member.Name)?.Manifest is { } manifest ? RestartRule.VersionOf(manifest) : null;
 
@@ -280,8 +291,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             .Select(m => (m.Member!, Version: m.Health?.Version is { } text ? EtcdImage.VersionOf(text) : null))
             .Where(m => m.Version is not null).Select(m => (m.Item1, m.Version!));
 
-    // Returns advice for the operator if the given etcd version is too old to start with the cluster's current data. Returns null if
-    // nothing blocks the change to that version.
+    // Checks whether the given etcd version is too old to start with the cluster's current data. If so, returns advice for the operator. If
+    // the version can start, returns null.
     private string? RollbackRemedy(Version version)
     {
         if (!DowngradesData)
@@ -301,7 +312,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             : "Use -Downgrade to have etcd convert the data for that version first. " + Snapshot;
     }
 
-    // Runs the checks that need a request to etcd.
+    // Runs the pre-upgrade checks that have to send additional requests to etcd.
     private async Task<IReadOnlyList<EtcdUpgradeCheck>> CheckWithEtcdAsync(IEtcdClusterClient health, CancellationToken cancellationToken)
     {
         int[] minors = [.. Running(view).Select(m => m.Version).Concat(Hops.Select(VersionOf).OfType<Version>()).Select(v => v.Minor)];
@@ -372,7 +383,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static IEnumerable<EtcdNameValue> Arguments(EtcdTopology topology)
         => topology.ExtraArgs.Concat(topology.Members.SelectMany(m => m.ExtraArgs));
 
-    // Returns the container images that a member's host still has to pull. If the host is unreachable, the result is one empty string.
+    // Returns the etcd images that the upgrade needs and that a member's host has not pulled yet. For an unreachable host, returns a list
+    // with a single empty string as a marker.
     private async Task<string[]> MissingImagesAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
     {
         if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTime, cancellationToken) is not { } facts)

@@ -10,10 +10,11 @@ namespace EtcdHa.Core.Features.Upgrade;
 internal static partial class UpgradePath
 {
     /// <summary>
-    /// Returns the topology with the desired etcd version and Kubernetes version. The Kubernetes version determines the manifest format.
+    /// Returns the target topology of an upgrade: a copy of the current topology with the desired etcd version and Kubernetes version. The
+    /// Kubernetes version determines the format of the etcd manifest.
     /// </summary>
-    /// <param name="etcd">A full image tag, or a version that is formatted like the topology's current tag. Null selects kubeadm's default
-    /// for the Kubernetes version.</param>
+    /// <param name="etcd">The desired etcd image tag or etcd version. A version is converted to a tag in the style of the topology's
+    /// current tag. Null selects kubeadm's default tag for the Kubernetes version.</param>
     /// <param name="kubernetes">The Kubernetes version, or null to keep the current one.</param>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static EtcdTopology Desired(EtcdTopology now, string? etcd, string? kubernetes)
@@ -37,16 +38,16 @@ internal static partial class UpgradePath
             return [desired];
         }
 
-        // The topology's Kubernetes version determines the manifest format, and is normally changed in the last stage of the upgrade. If an
-        // intermediate etcd version needs the new manifest format, the Kubernetes version is changed in an extra stage before that etcd
-        // version is installed. The extra stage is omitted if a member already runs that etcd version, as in a rollback or a resumed
-        // upgrade.
+        // The topology's Kubernetes version determines the format of the etcd manifest. An upgrade normally changes the Kubernetes version
+        // last. However, an intermediate etcd version may need the new manifest format. The upgrade then changes the Kubernetes version
+        // first, with a separate restart of the members. That separate restart is omitted if a member already runs the intermediate etcd
+        // version, as in a resumed upgrade or a rollback.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // For an intermediate etcd minor version, use the newest patch release that any member already runs, if it is newer than the
-            // default. An older patch release would downgrade that member.
+            // Choose the patch release for an intermediate etcd minor version. If a member already runs a newer patch release of that minor
+            // version than EtcdHa would choose, use the member's release, so that the member is not downgraded.
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {

@@ -10,8 +10,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>
-/// The operator's options for an upgrade. If neither an etcd version nor a Kubernetes version is given, an unfinished upgrade is rolled
-/// back.
+/// The operator's options for an upgrade. A request with neither an etcd version nor a Kubernetes version means that an unfinished upgrade
+/// should be rolled back.
 /// </summary>
 internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVersion, EtcdPlanSettings Install)
 {
@@ -24,8 +24,8 @@ internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVer
 
 /// <summary>The observed state of the cluster, from which an upgrade is planned.</summary>
 /// <param name="Held">The member that stays on its current etcd version because of -HoldLast; null if none does.</param>
-/// <param name="FirstPlan">The installation plan for the first etcd version on the upgrade path. Null if that plan cannot be computed yet,
-/// because etcd's downgrade mode must first be enabled or cancelled.</param>
+/// <param name="FirstPlan">The plan that installs the first etcd version of the upgrade; an upgrade can pass through several versions. Null
+/// if etcd's downgrade mode must be enabled or cancelled before this plan can be computed.</param>
 internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, EtcdMember? Held, EtcdPlan? FirstPlan)
 {
     /// <summary>Whether the cluster has the desired etcd version and no interrupted upgrade has left unfinished work.</summary>
@@ -76,8 +76,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             },
             InstallPhase.Preflight(Context, Install(state, upgrade.Hops[0]), anyData: false).When(state.FirstPlan is not { IsEmpty: true }),
 
-            // If a phase fails and all members still run the same etcd version, delete the hosts' record that an upgrade is in progress. In
-            // that case the upgrade was refused or rolled back, so there is nothing to resume.
+            // When an upgrade step fails, check whether all members run the same etcd version. If they do, the upgrade was refused or
+            // rolled back and there is nothing to resume, so delete the "upgrade in progress" record from the hosts.
             .. change.Select(phase => phase with { OnFailure = EndRecordIfOneVersionAsync }),
             new("finish", "Compare the members' data, if all members run the same etcd version")
             {
@@ -103,8 +103,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
         Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
 
-        // -HoldLast leaves one member on its old etcd version. Choose the leader, which saves a leadership transfer. Once the plan is
-        // confirmed, keep the chosen member even if the leader changes.
+        // -HoldLast leaves one member on its old etcd version. Prefer the leader as that member, because not restarting the leader saves a
+        // leadership transfer. After the operator has confirmed the plan, keep the chosen member even if another member becomes leader.
         IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.MembersOnOtherVersion(view, upgrade.Last) : [];
         _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
         var state = new UpgradeState(upgrade, view, _held, null);
@@ -131,8 +131,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ClusterUpgrade upgrade = state.Upgrade;
         Version version = ClusterUpgrade.VersionOf(hop)!;
 
-        // Name this upgrade step after the etcd version that it installs. A step that keeps the etcd version of an earlier step changes
-        // only the manifest format, so name such a step after its Kubernetes version.
+        // Choose the name of this upgrade step. Normally the name is the etcd version that the step installs. If an earlier step already
+        // installs that etcd version, this step changes only the manifest format, and is named after its Kubernetes version.
         string name = upgrade.Hops.First(h => ClusterUpgrade.VersionOf(h) == version) == hop ? $"{version}" : hop.KubernetesVersion;
         EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
         EtcdMember[] restarted =
@@ -159,8 +159,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ];
     }
 
-    // Returns a warning that Update-EtcdCluster -Undo cannot roll back this upgrade step, if the step moves all members to a newer etcd
-    // minor version. Returns an empty string for any other step.
+    // If an upgrade step moves all members to a newer etcd minor version, returns a warning that Update-EtcdCluster -Undo cannot roll the
+    // step back. Otherwise, returns an empty string.
     private static string RollbackNotice(UpgradeState state, EtcdTopology hop)
         => !state.IsHeldAt(hop) && state.Upgrade.RaisesMinor(hop)
             ? ". After the last member, Update-EtcdCluster -Undo can NO LONGER ROLL BACK"
@@ -180,7 +180,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             return (await ObserveClusterAsync(cancellationToken), desired);
         }
 
-        // Connect to every host, because all of them are needed to decide whether a rollback is possible.
+        // Connect to every host, because deciding whether the upgrade can be rolled back requires the state of every member.
         await Task.WhenAll(Topology.Members.Select(m => Context.Hosts.OpenAsync(m, cancellationToken)));
         ClusterView view = await ObserveClusterAsync(cancellationToken);
         return ClusterUpgrade.RollbackTarget(view, Context.Staging.IsDowngrading) is { } before ? (view, before)
@@ -205,7 +205,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         }
     }
 
-    // The operator confirmed only a version change, so refuse a plan that would change anything else on the hosts.
+    // Throws if an upgrade's plan would change anything on the hosts other than the etcd manifest, kubeadmcfg.yaml and the backup timer.
+    // The operator has confirmed only a version change.
     private Task RequireOnlyEtcdChanges(EtcdPlan? plan)
     {
         string others = string.Join("; ", (plan?.Steps ?? []).Where(s => s.HostName is not null
@@ -227,7 +228,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
     private Task RecordAsync(ClusterUpgrade upgrade, string finishCommand, CancellationToken cancellationToken)
     {
-        // Record whether this is a downgrade, because Update-EtcdCluster -Undo needs to know and etcd does not remember it.
+        // Record in the staging folder whether this version change is a downgrade. Update-EtcdCluster -Undo needs the direction to choose
+        // the version to return to, and etcd does not store the direction.
         Context.Staging.IsDowngrading = upgrade.IsDowngradeDirection(Context.Staging.IsDowngrading);
         return OperationRecord.BeginAsync(Context.Hosts, OperationKind.Upgrade, finishCommand, cancellationToken);
     }
@@ -264,7 +266,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         catch (EtcdHaException e) when (upgrade.DowngradesDataBefore(hop)
             && e.Id is EtcdError.UpgradeRefused or EtcdError.PlanBreaksQuorum)
         {
-            // The downgrade was refused before any member was changed. Turn off etcd's downgrade mode, which an earlier step turned on.
+            // The downgrade was refused before any member was changed. etcd's downgrade mode was already enabled in preparation, so disable
+            // that mode again.
             await SetDowngradeAsync(null, cancellationToken);
             Context.Events.Warning("The etcd downgrade was cancelled.");
             throw;
@@ -284,13 +287,13 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.UpgradePaused, Context.Topology, versions) { Subject = hop };
         }
 
-        // Clear the staging folder's "downgrade in progress" marker, because all members run the same etcd version again. The marker must
-        // stay in two cases: this command downgrades the data, or -HoldLast leaves one member on another version.
+        // Clear the staging folder's "downgrade in progress" marker, because all members run the same etcd version again. Keep the marker
+        // if this command is itself a downgrade of etcd's data, or if -HoldLast leaves one member on a different etcd version.
         Context.Staging.IsDowngrading &= upgrade.DowngradesData || isHeld;
     }
 
-    // Installs one intermediate or final version of the upgrade on the hosts. Returns false if a host failed; that failure has already been
-    // reported.
+    // Installs one etcd version on the hosts; an upgrade can pass through several versions. Returns false if the installation failed on a
+    // host. The caller does not need to report that failure, because it has already been reported.
     private async Task<bool> InstallAsync(UpgradeState state, EtcdTopology hop, CancellationToken cancellationToken)
     {
         EtcdRun? run = await InstallPhase.RunAsync(
@@ -301,8 +304,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             return false;
         }
 
-        // Record the new version in the operator's topology file. Skip this if the outcome is Failed, because that outcome means that no
-        // host was changed.
+        // Record the newly installed version in the operator's topology file. Skip this if the installation's outcome is Failed, which
+        // means that no host was changed.
         if (run.Outcome != EtcdRunOutcome.Failed)
         {
             CaKeyPlacement.Record(run.Topology, run.StagingPath, Context.Events.Warning);

@@ -6,9 +6,10 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.BackupTimer;
 
 /// <summary>
-/// The shell script that a systemd timer runs on each host to back up etcd. The leader's host takes the backup and records it in an etcd
-/// key. The other hosts take a backup only if that record is outdated or there is no leader. The script uses etcdctl from the running
-/// container, and etcd's own client certificate. It never leaves a partial backup file, and always writes a status file.
+/// The shell script that a systemd timer runs on each host to back up etcd. The leader's host takes the backup, and then writes the time of
+/// the backup to an etcd key. The other hosts take a backup only if that time is too old or the cluster has no leader. The script uses
+/// etcdctl from the running etcd container, and etcd's own client certificate. The script never leaves a partial backup file, and always
+/// writes its result to a status file.
 /// </summary>
 internal static class BackupScript
 {
@@ -28,12 +29,12 @@ internal static class BackupScript
     // does not see it.
     private const string RecordKey = "/etcdha/last-backup";
 
-    // Normally only the etcd leader's host takes backups. A follower's host takes one if the leader's last backup is older than this many
-    // backup intervals. The extra 0.25 allows for the systemd timer's random delay (a twelfth of the interval) and its accuracy (one
-    // minute).
+    // The maximum age of the etcd leader's last backup, in backup intervals. If that backup is older, the followers' hosts take backups
+    // too. The limit is above 1 because systemd can start a backup late: by a random delay (up to a twelfth of the interval), plus the
+    // timer's accuracy (one minute).
     private const double MaxAgeInIntervals = 1.25;
 
-    // The disk space, in bytes, that must stay free after a backup, because the database may still grow.
+    // The disk space, in bytes, that must remain free after a backup is written. This reserve leaves room for the etcd database to grow.
     private const long Reserve = 256L << 20;
 
     public static string For(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule) => string.Create(

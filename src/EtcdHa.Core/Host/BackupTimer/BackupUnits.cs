@@ -11,7 +11,10 @@ internal static class BackupUnits
     public const string Service = "etcdha-backup.service";
     public const string Timer = "etcdha-backup.timer";
 
-    /// <summary>The setting in the timer file that records the backup interval in seconds. systemd ignores it.</summary>
+    /// <summary>
+    /// The name of a custom setting in the systemd timer unit, in which EtcdHa stores the backup interval in seconds. systemd ignores this
+    /// setting.
+    /// </summary>
     public const string IntervalSetting = "IntervalSec";
 
     public const string TimerPath = UnitDirectory + "/" + Timer;
@@ -41,7 +44,7 @@ internal static class BackupUnits
     public const string Run = $"systemctl start -- {Service} || :\n";
 
     /// <summary>
-    /// The shell command that takes a backup and prints <c>ran|yes</c> if the host runs the leader. On other hosts, it does nothing.
+    /// The shell command that takes a backup only if the host's member is the etcd leader. It prints <c>ran|yes</c> if it ran the backup.
     /// </summary>
     public const string RunOnLeader = $"if /bin/sh {ScriptPath} {BackupScript.LeaderTest}; then\n{Run}echo 'ran|yes'\nfi\n";
 
@@ -49,7 +52,8 @@ internal static class BackupUnits
     public const string Start = $"systemctl start --no-block -- {Service}\n";
 
     /// <summary>
-    /// The commands that stop the timer and remove the installed files, printing <c>removed|path</c> for each. The backups are kept.
+    /// The shell commands that stop the backup timer and delete its systemd units and script. They print <c>removed|path</c> for each
+    /// deleted file. Existing backups are kept.
     /// </summary>
     public static string Remove { get; } = $$"""
         if [ -e {{TimerPath}} ]; then systemctl disable --quiet --now -- {{Timer}}; fi

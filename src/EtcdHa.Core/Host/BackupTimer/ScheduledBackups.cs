@@ -21,7 +21,10 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     // The time format in the file names that BackupScript writes.
     private const string TimeInName = "yyyy-MM-dd'T'HHmmss'Z'";
 
-    /// <summary>The script whose output <see cref="ReadSettings"/> parses.</summary>
+    /// <summary>
+    /// A script that prints the backup interval and the number of backups to keep, as installed on a host. <see cref="ReadSettings"/>
+    /// parses the output.
+    /// </summary>
     public static readonly string SettingsScript = $$"""
         print_value() { printf 'backup-%s|%s\n' "$1" "$2"; }
         if [ -f {{BackupUnits.TimerPath}} ]; then
@@ -64,7 +67,10 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
         };
     }
 
-    /// <summary>Returns the schedule from a host's timer and script; null if the files are missing or the schedule is invalid.</summary>
+    /// <summary>
+    /// Returns the backup schedule that is installed on a host, as read from the systemd timer and the backup script. Returns null if those
+    /// files are missing or the schedule is invalid.
+    /// </summary>
     public static EtcdBackupScheduleSettings? ReadSettings(HostAnswer answer)
         => (Number(answer, "backup-interval"), Number(answer, "backup-keep")) is ({ } seconds, { } keep)
             && new EtcdBackupScheduleSettings { Interval = TimeSpan.FromSeconds(seconds), KeepLast = keep } is var schedule

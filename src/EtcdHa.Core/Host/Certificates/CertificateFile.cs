@@ -4,8 +4,8 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Host.Certificates;
 
-/// <summary>The paths of a certificate, its key and its CA on a host.</summary>
-/// <param name="Name">kubeadm's base name for the certificate.</param>
+/// <summary>The paths, on a host, of a certificate file, its private key and its CA certificate.</summary>
+/// <param name="Name">kubeadm's name for the certificate: the file name without its extension.</param>
 /// <param name="KeyPath">The key file; null for a CA, whose key does not have to be on the host.</param>
 /// <param name="CaPath">The CA file that the certificate is used with; null if the certificate is itself a CA.</param>
 internal sealed record CertificateFile(string Name, string Path, string? KeyPath, string? CaPath)
@@ -34,8 +34,8 @@ internal sealed record CertificateFile(string Name, string Path, string? KeyPath
             => new(name, certificate ?? DefaultPath(directory, name, ".crt"), key ?? DefaultPath(directory, name, ".key"), ca);
     }
 
-    /// <summary>Returns the certificate files that an API server uses for etcd.</summary>
-    /// <param name="manifest">The API server's manifest; null to use the default paths.</param>
+    /// <summary>Returns the paths of the certificate files that a Kubernetes API server uses to connect to etcd.</summary>
+    /// <param name="manifest">The API server's static pod manifest; null to use kubeadm's default paths.</param>
     public static IReadOnlyList<CertificateFile> OfApiServer(string directory, ApiServerManifest? manifest)
     {
         const string Client = KubeadmCertificates.ApiServerClientName;

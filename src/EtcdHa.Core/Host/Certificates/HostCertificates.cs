@@ -34,7 +34,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         """;
 
     /// <summary>
-    /// Returns a template for the status of each certificate on a host. Only the topology, member, source and host name are set.
+    /// Returns a partly filled certificate status, which is copied for each certificate on a host. Only the properties that these
+    /// certificates share are set: Topology, Member, Source and HostName.
     /// </summary>
     /// <param name="member">The member; null for a control plane host.</param>
     public static EtcdCertificateStatus TemplateFor(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
@@ -81,8 +82,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             _ => null,
             cancellationToken)).Seen.Rows;
 
-    // Reads a host's certificates in one or two SSH round trips. The first reads the certificates at kubeadm's default paths, and finds out
-    // which paths are actually configured. The second is needed only if the configured paths are not the defaults.
+    // Reads a host's certificates in one or two SSH round trips. The first round trip reads the certificates at kubeadm's default paths,
+    // and finds out which paths the host is configured to use. If the configured paths are not the defaults, a second round trip reads the
+    // certificates at the configured paths.
     private async Task<(ObservedCertificates Seen, HostAnswer First)> ObserveAsync(
         HostSession session, IReadOnlyList<HostQuery> queries, Func<HostAnswer?, IReadOnlyList<CertificateFile>> filesOf,
         Func<string, CertificateProfile?> profileOf, CancellationToken cancellationToken)
@@ -130,7 +132,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         return new(rows, string.Concat(files.Where(f => f.CaPath is null).Select(f => texts[f.Path])));
     }
 
-    /// <summary>Adds the findings about the certificate file and its private key file to a certificate's status.</summary>
+    /// <summary>Checks a certificate file and its private key file, and adds any problems to the certificate's status.</summary>
     /// <param name="publicHalf">The public key that the host derived from the private key file. Empty if the host has no openssl; null if
     /// there is no private key to check.</param>
     private static EtcdCertificateStatus WithFiles(
@@ -162,7 +164,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         };
     }
 
-    // Only regular files are checked, because the mode of a symbolic link is meaningless.
+    // Checks whether a regular file's mode has any of the given permission bits. A symbolic link is never reported, because its mode has no
+    // effect.
     private static bool IsAccessibleToOthers(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
 
     // Checks that a peer certificate lists the source addresses from which its host connects to the other members. etcd requires this,

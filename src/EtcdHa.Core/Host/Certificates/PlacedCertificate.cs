@@ -20,7 +20,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
 
         """;
 
-    /// <summary>The first certificate; null if it cannot be read.</summary>
+    /// <summary>The first certificate in the PEM file; null if that certificate cannot be parsed.</summary>
     public CertificateDocument? Document => CertificateDocument.TryRead(Pem, out _);
 
     /// <summary>
@@ -36,7 +36,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
                 Encoding.UTF8.GetString(Convert.FromBase64String(row[2])),
                 DateTimeOffset.FromUnixTimeSeconds(long.Parse(row[1], CultureInfo.InvariantCulture)))));
 
-    /// <summary>Checks whether two CA files have a certificate in common.</summary>
+    /// <summary>Checks whether this CA file and another CA file contain at least one identical certificate.</summary>
     public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();
 
     /// <summary>
@@ -44,7 +44,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     /// </summary>
     /// <param name="staged">The staging folder's certificate.</param>
     /// <param name="ca">The host's CA file.</param>
-    /// <param name="validity">The validity period that the staged certificate was issued with.</param>
+    /// <param name="validity">The validity period with which the staging folder's certificate was issued.</param>
     /// <param name="now">The current time.</param>
     public bool Supersedes(PlacedCertificate staged, PlacedCertificate ca, TimeSpan validity, DateTimeOffset now)
     {
@@ -55,9 +55,9 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // Estimate when the staging folder's certificate was issued. notBefore is unreliable, because kubeadm copies it from the CA. The
-        // file's modification time is too late if the folder was copied. notAfter minus the validity period is too late if the configured
-        // period was shortened afterwards. So use the earlier of these two times.
+        // Estimate when the staging folder's certificate was issued. Its notBefore field does not help, because kubeadm copies that field
+        // from the CA. There are two estimates, and each can be later than the real time: the file's modification time (if the folder was
+        // copied), and notAfter minus the configured validity period (if that period has since been shortened). Use the earlier estimate.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

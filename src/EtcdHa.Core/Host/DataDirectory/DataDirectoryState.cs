@@ -11,9 +11,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// <param name="WrittenAt">The last write time of the write-ahead log, by the host's clock; null if there is no log.</param>
 internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMember, WalMetadata? Metadata, DateTimeOffset? WrittenAt)
 {
-    // Defines the shell function that inspects a data directory. It returns only the first bytes of the three newest write-ahead log files.
-    // Reading just the newest file is not enough, because a power failure can leave that file empty. The file names sort from oldest to
-    // newest.
+    // Defines the shell function that inspects a data directory. The function prints the first bytes of the three newest write-ahead log
+    // files, which are the last three in name order. The newest file alone is not enough, because a power failure can leave it empty.
     private static readonly string Function = MissingMount.Function + $$"""
         data_directory() {
             missing_mounts "$1" "$2"
@@ -36,14 +35,15 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         """.ReplaceLineEndings("\n");
 
     /// <summary>
-    /// The member list from the member's database, with one JSON line per member (etcd: membership.Member). Each line is cut off after the
-    /// peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c>. The list is read only on a host without a manifest, because reading it scans the
-    /// whole database.
+    /// The cluster's member list as stored in this member's database, with one line of JSON per member. Each line is truncated after the
+    /// peer URLs, for example <c>{"id":1,"peerURLs":["https://…"]</c>. Reading the list scans the whole database, so it is read only if the
+    /// host has no etcd manifest.
     /// </summary>
     public string Listed { get; init; } = "";
 
     /// <summary>
-    /// Checks whether the member that owns this data directory has the given peer URL, according to the member list stored in its database.
+    /// Checks whether this data directory belongs to the member with the given peer URL. The URL is looked up in the member list that is
+    /// stored in the directory's database.
     /// </summary>
     public bool IsListedAt(string peerUrl) => Metadata is { } ids && Listed.Split('\n').Any(
         entry => entry.StartsWith(FormattableString.Invariant($"{{\"id\":{ids.MemberId},"), StringComparison.Ordinal)
@@ -52,6 +52,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     /// <summary>The file system that should hold this data directory but is not mounted. Null if no mount is missing.</summary>
     public MissingMount? MissingMount { get; init; }
 
+    /// <summary>Returns a query for the state of a member's data directory on its host.</summary>
     /// <param name="topology">The topology, which specifies the data directory.</param>
     /// <param name="member">The member, whose extra arguments may specify a different write-ahead log directory.</param>
     public static HostQuery<DataDirectoryState> Query(EtcdTopology topology, EtcdMember member) => new(
@@ -68,8 +69,8 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     }
 
     /// <summary>
-    /// Returns a query for the bytes that a joining member has received so far, either as log entries in its database or as a temporary
-    /// snapshot file. The result is null if neither file exists.
+    /// Returns a query for the number of bytes that a joining member has received from the leader so far. The number is the size of the
+    /// member's database or of its temporary snapshot file, whichever is larger. The result is null if neither file exists.
     /// </summary>
     public static HostQuery<long?> ReceivedQuery(EtcdTopology topology)
     {
@@ -79,7 +80,8 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
             answer => answer.Values("received").Max(size => (long?)long.Parse(size, NumberStyles.None, CultureInfo.InvariantCulture)));
     }
 
-    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
+    /// <summary>Parses the output of the script that inspects a data directory.</summary>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output cannot be parsed.</exception>
     public static DataDirectoryState Read(RemoteAnswer answer, EtcdTopology topology)
     {
         if (answer.Value("data")?.Split('|') is not [var kind and ("absent" or "empty" or "member"), var written])

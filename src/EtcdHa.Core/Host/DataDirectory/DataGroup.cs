@@ -6,7 +6,10 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// </summary>
 internal static class DataGroup
 {
-    /// <summary>Returns the largest group of members with the same cluster ID; empty if no member has data.</summary>
+    /// <summary>
+    /// Groups the members by the cluster ID in their data directories, and returns the largest group. The result is empty if no member has
+    /// data.
+    /// </summary>
     public static T[] Largest<T>(IEnumerable<T> all, Func<T, DataDirectoryState?> data)
         => all.Where(one => data(one)?.Metadata is not null).GroupBy(one => data(one)!.Metadata!.Value.ClusterId)
             .MaxBy(group => group.Count())?.ToArray() ?? [];

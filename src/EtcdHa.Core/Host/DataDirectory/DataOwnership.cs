@@ -10,8 +10,9 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
 {
     /// <summary>
-    /// Whether the owner of the data was identified from the member list stored in the data, instead of from the member ID. The member ID
-    /// cannot be computed for a member that was added, repaired or moved after the cluster was bootstrapped.
+    /// Whether the member that owns the etcd data was identified by looking it up in the member list inside that data. Normally, the owner
+    /// is identified by computing its member ID from the topology. That computation is impossible for a member that was added, repaired or
+    /// moved after the cluster was bootstrapped.
     /// </summary>
     public bool IsListed { get; init; }
 

@@ -10,7 +10,8 @@ internal static class HostDatabase
     /// <summary>Returns the path of a member's database.</summary>
     public static string PathOf(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "member/snap/db");
 
-    /// <returns>Null if the database is missing or damaged, or the host stopped responding.</returns>
+    /// <summary>Reads the revision, Raft index and Raft term from the etcd database on a member's host.</summary>
+    /// <returns>Null if the database is missing or damaged, or if the host stopped responding.</returns>
     public static async Task<DataPosition?> PositionAsync(
         ClusterHosts hosts, EtcdMember member, string path, CancellationToken cancellationToken)
     {
@@ -19,7 +20,7 @@ internal static class HostDatabase
             HostSession session = await hosts.OpenAsync(member, cancellationToken);
             await using var file = new Pages(await RemoteFile.WithoutChecksumAsync(session, path, cancellationToken), cancellationToken);
 
-            // Use a dedicated thread, because each page read blocks.
+            // Read the etcd database on a dedicated thread, because each read blocks the thread until the host has sent the data.
             return await Task.Factory.StartNew(
                 () => SnapshotContent.ReadPosition(file, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning,
                 TaskScheduler.Default);

@@ -9,12 +9,16 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record MissingMount(string MountPoint, string Source)
 {
     /// <summary>
-    /// The shell function <c>missing_mounts DATA WAL</c>. It prints each file system that should hold etcd's data directory or write-ahead
-    /// log directory but is not mounted. A file system with the noauto option is printed only if the write-ahead log is also missing.
+    /// The shell function <c>missing_mounts DATA WAL</c>, whose arguments are etcd's data directory and write-ahead log directory. The
+    /// function prints each file system that should hold one of these directories but is not mounted. A file system with the noauto mount
+    /// option is printed only if etcd's write-ahead log cannot be found.
     /// </summary>
     public static string Function => ShellScript.Load("missing-mounts.sh");
 
-    /// <summary>Parses the output of <see cref="Function"/>; null if no mount is missing.</summary>
+    /// <summary>
+    /// Returns the first unmounted file system that the <c>missing_mounts</c> shell function (<see cref="Function"/>) printed; null if it
+    /// printed none.
+    /// </summary>
     public static MissingMount? Read(RemoteAnswer answer)
         => answer.Rows("not-mounted", 2).Select(row => new MissingMount(row[0], row[1])).FirstOrDefault();
 

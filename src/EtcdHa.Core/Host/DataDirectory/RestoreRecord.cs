@@ -4,11 +4,14 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>The progress of an unfinished restore, as saved on a host. Any workstation can read it to resume the restore.</summary>
+/// <summary>
+/// The progress of an unfinished restore, as saved on a host. Any workstation can read this record to resume the restore.
+/// </summary>
 /// <param name="Token">The initial-cluster-token of the restored cluster.</param>
-/// <param name="Source">The source of the restore: a snapshot's SHA-256 or a member name, plus the cluster ID and the image.</param>
-/// <param name="HasStarted">Whether members may already be running with the restored data. If so, the data must not be restored on any
-/// further host with the same <paramref name="Token"/>.</param>
+/// <param name="Source">Identifies what is being restored. The value consists of the snapshot's SHA-256 (or the name of the surviving
+/// member), the cluster ID and the etcd image.</param>
+/// <param name="HasStarted">Whether members may already be running with the restored data. If true, no further host may be restored with
+/// this <paramref name="Token"/>.</param>
 /// <param name="HasFile">Whether the complete snapshot is on the host.</param>
 /// <param name="IsReady">Whether the member's restored data is complete but not yet moved into place.</param>
 internal sealed record RestoreRecord(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)
@@ -19,7 +22,10 @@ internal sealed record RestoreRecord(string Token, string Source, RestoreRevisio
     /// </summary>
     public static string Folder(EtcdTopology topology) => UnixPath.Join(topology.DataDirectory, "restore");
 
-    /// <summary>Removes the restore's working folder from a host. The old data stays where the restore moved it.</summary>
+    /// <summary>
+    /// Deletes the folder in which a restore built the new etcd data on a host. The member's data from before the restore, which the
+    /// restore renamed, is not deleted.
+    /// </summary>
     public static async Task RemoveFolderAsync(HostSession session, EtcdTopology topology, CancellationToken cancellationToken)
     {
         string script = $"rm -rf -- {PosixShell.Quote(Folder(topology))}\n";

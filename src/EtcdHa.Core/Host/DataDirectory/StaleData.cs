@@ -6,9 +6,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Decides what to do with existing data in the data directory of a member that is about to start. etcd would silently start from that data
-/// and ignore the manifest's bootstrap flags. The IDs in the write-ahead log identify the data's owner, but are conclusive only if the
-/// cluster has a unique initial-cluster-token.
+/// Decides what to do with existing data in the data directory of a member that is about to start. Without this check, etcd would silently
+/// start from that data and ignore the manifest's --initial-cluster flags. The member ID and cluster ID in the write-ahead log show whose
+/// data it is. These IDs are conclusive only if the cluster has a unique initial-cluster-token.
 /// </summary>
 internal static class StaleData
 {
@@ -27,8 +27,8 @@ internal static class StaleData
     {
         EtcdStaleData how = target.Settings.StaleData;
 
-        // If the host already has an etcd manifest, assume that the data directory belongs to that manifest's member. If the assumption is
-        // wrong, the health and drift checks report the mismatch.
+        // If the host already has an etcd manifest, keep the existing data: it is assumed to belong to the member in that manifest. If the
+        // data belongs to another member, later health and drift checks report that.
         DataDirectoryState state = answer.Of(DataDirectoryState.Query(target.Topology, target.Member));
         if (!state.HasMember || answer.State.Paths[MemberSteps.ManifestPath].Kind != PathKind.Absent)
         {
@@ -49,8 +49,8 @@ internal static class StaleData
     }
 
     /// <summary>
-    /// Renames the member's existing data directory. Does nothing unless <paramref name="changes"/> contains an enabled
-    /// <see cref="MoveAsideStep"/>.
+    /// Renames the member's existing data directory if <paramref name="changes"/> requests the rename (<see cref="MoveAsideStep"/>).
+    /// Otherwise, does nothing.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: an etcd process is using the data; nothing was moved.</exception>
     public static async Task MoveAsync(

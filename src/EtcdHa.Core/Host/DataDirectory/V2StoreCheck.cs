@@ -11,7 +11,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal static class V2StoreCheck
 {
     /// <summary>
-    /// The script's exit code if the member has etcd v2 data. In that case, the script has restored the member's old manifest.
+    /// The exit code of the v2 check script if the member's data contains etcd v2 keys. Before it exits with this code, the script restores
+    /// the member's old manifest.
     /// </summary>
     public const int HasContent = 75;
 
@@ -20,18 +21,19 @@ internal static class V2StoreCheck
 
     private const string Program = "run etcdutl check v2store";
 
-    /// <summary>Returns a script that fails if the image has no etcdutl with the <c>check v2store</c> command.</summary>
-    /// <param name="runner">The result of <see cref="ImagePuller.RunnerOf"/> for the data directory.</param>
+    /// <summary>Returns a script that fails if the etcd image has no etcdutl with the <c>check v2store</c> command.</summary>
+    /// <param name="runner">The shell code that runs a program from the etcd image with the data directory mounted, from
+    /// <see cref="ImagePuller.RunnerOf"/>.</param>
     public static string Find(string runner) => $"{runner}{Program} --help > /dev/null\n";
 
     /// <summary>
-    /// Returns a script that runs etcdutl to look for etcd v2 keys in a stopped member's data. Unless v2 keys are found, the script then
-    /// installs the member's new manifest. If etcdutl fails for any other reason, the script prints <c>check-failed|</c> followed by the
-    /// error. Run the script after <see cref="MoveAsideScript.Stop"/>.
+    /// Returns a script that runs etcdutl to look for etcd v2 keys in a stopped member's data. If no v2 keys are found, the script installs
+    /// the member's new manifest. If etcdutl fails without reporting v2 keys, the script prints <c>check-failed|</c> followed by etcdutl's
+    /// error. Run the script after the member has been stopped with <see cref="MoveAsideScript.Stop"/>.
     /// </summary>
     /// <param name="data">The data directory, which is mounted at <c>/restore</c> in the etcdutl container.</param>
-    /// <param name="log">The write-ahead log directory. It must be correct, because etcdutl reports no v2 keys if it cannot find the
-    /// log.</param>
+    /// <param name="log">The member's write-ahead log directory. With a wrong directory, etcdutl finds no log and wrongly reports that
+    /// there are no v2 keys.</param>
     public static string Run(string runner, string manifest, string data, string log) => "back_at_end\n" + runner + string.Create(
         CultureInfo.InvariantCulture, $$"""
         if ! tool_output=$({{Program}} --data-dir /restore{{Option(data.TrimEnd('/'), log)}} 2>&1); then

@@ -5,7 +5,7 @@ internal enum FileFindingKind
 {
     Absent,
 
-    /// <summary>The path has the wrong type, such as a symbolic link.</summary>
+    /// <summary>The path has the wrong file type; for example, it is a symbolic link instead of a regular file.</summary>
     Kind,
     Owner,
     Mode,
@@ -35,5 +35,7 @@ internal sealed record FileFinding(FileFindingKind Kind, string Expected, string
     };
 }
 
-/// <summary>The result of checking one file on a host: the row that the operator sees, and the problems that were found.</summary>
+/// <summary>
+/// The result of checking one file on a host: the output object that the operator sees, and the problems that were found.
+/// </summary>
 internal sealed record CheckedFile(EtcdFileCheck Row, IReadOnlyList<FileFinding> Findings);

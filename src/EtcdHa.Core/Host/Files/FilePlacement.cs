@@ -3,8 +3,8 @@ using EtcdHa.Core.Documents.Steps;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// Installs a set of files that includes a CA certificate on a host. Only files that differ are written. A host that has a different CA
-/// certificate is refused.
+/// Installs files on a host, one of which is a CA certificate. Only missing or changed files are written. The installation is refused if
+/// the host already has a different CA certificate.
 /// </summary>
 internal static class FilePlacement
 {
@@ -19,7 +19,8 @@ internal static class FilePlacement
     {
         IReadOnlyList<StepChange> changes = StepComparer.Compare(steps, state);
 
-        // A symbolic link in place of the CA certificate counts as a different CA, because the certificate must be a regular file.
+        // Treat a symbolic link at the CA certificate's path like a different CA certificate, because only a regular file is accepted
+        // there.
         const StepDifference OtherCa = StepDifference.Content | StepDifference.Kind;
         return refusal is not null
             && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherCa) != 0)
@@ -27,10 +28,7 @@ internal static class FilePlacement
             : changes;
     }
 
-    /// <summary>
-    /// Applies file and directory changes to a host with <see cref="HostSession.PlaceAsync"/>, and logs each change. The changes run
-    /// through <see cref="StepTools.ApplyAsync"/>.
-    /// </summary>
+    /// <summary>Applies file and directory changes to a host, and logs each change.</summary>
     /// <returns>One result per step, including unchanged steps.</returns>
     public static async Task<EtcdStepResult[]> PlaceAsync(
         HostSession session, IReadOnlyList<StepChange> changes, HostState state, StepTools tools, CancellationToken cancellationToken)

@@ -5,24 +5,27 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// <para>Builds the script that applies directory and file changes. The script creates the directories, then writes every file from
-/// standard input to a private temporary directory and verifies it. Only then does it rename the files into place and sync files and
-/// directories, so that a power failure leaves no empty file.</para>
-/// <para>Files in the SSH user's home are written as that user, after root's files are staged, because root would follow the user's
-/// symbolic links. The temporary directories are always removed, except after a power failure; a later run removes those leftovers.</para>
-/// <para>The script is safe to retry after a dropped connection: it removes the temporary directories of earlier attempts, and a repeated
-/// rename installs the same content.</para>
+/// <para>Builds the script that applies directory and file changes on a host. The script first creates the directories. It then reads each
+/// file from standard input, writes it to a private temporary directory, and verifies it. Finally, it renames the files to their real paths
+/// and syncs them to disk, so that a power failure cannot leave an empty file.</para>
+/// <para>Files in the SSH user's home directory are written as that user, because root would follow any symbolic links that the user has
+/// placed there. They are written after root's files have been written to their temporary directories.</para>
+/// <para>The script removes its temporary directories when it exits. If a power failure leaves any behind, a later EtcdHa command removes
+/// them.</para>
+/// <para>The script is safe to run again after a dropped connection: it removes the temporary directories of earlier attempts, and installs
+/// the same content again.</para>
 /// </summary>
 internal static class HostPlacement
 {
     private static string Functions => ShellScript.Load("placement.sh");
 
     /// <summary>
-    /// Returns the shell script that applies file and directory changes on a host, and the file contents that it reads as input.
+    /// Returns the shell script that applies file and directory changes on a host. Also returns the file contents that must be sent to the
+    /// script's standard input.
     /// </summary>
     /// <param name="changes">The changes that <see cref="StepComparer"/> found. Unchanged files and all systemd units are skipped.</param>
     /// <param name="placement">A unique ID of letters and digits, used in the names of the temporary directories.</param>
-    /// <param name="attempt">The attempt number, from 1 to 9.</param>
+    /// <param name="attempt">The number of this attempt to run the script, from 1 to 9.</param>
     public static (string Script, IReadOnlyList<ReadOnlyMemory<byte>> Inputs) Script(
         IEnumerable<StepChange> changes, HostState state, string placement, int attempt = 1)
     {
@@ -68,8 +71,9 @@ internal static class HostPlacement
         return [.. files];
     }
 
-    // Returns the script lines that create the temporary directories. The cleanup traps are set first, so that no directory is left behind.
-    // SIGPIPE is trapped too, because a write to a closed connection would otherwise kill the shell before the cleanup.
+    // Returns the script lines that create the temporary directories. The script first sets shell traps that delete these directories when
+    // it exits, so that none is left behind. One trap handles SIGPIPE: without it, writing to a closed SSH connection would kill the shell
+    // before it deletes the directories.
     private static IEnumerable<string> MakeStages(StagedChange[] files, string id)
     {
         StagedChange[] stages = [.. files.DistinctBy(f => f.Stage)];
@@ -83,8 +87,8 @@ internal static class HostPlacement
         ];
     }
 
-    // Returns the script lines that write and verify the temporary files. Starting processes takes most of the time, so one sha256sum call
-    // checks all files. The files are checked one by one only if that call finds a mismatch.
+    // Returns the script lines that write the temporary files and verify their checksums. One sha256sum call verifies all files, because
+    // starting a process per file is slow. Only if that call finds a mismatch does the script verify the files one by one.
     private static IEnumerable<string> StageAll(StagedChange[] files) => files.Length == 0 ? [] :
     [
         .. files.Select(f => Line($"stage {f.Word}", f.Change.Path)),

@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>The files in the static pod folder other than the member's manifest. The kubelet runs these files too.</summary>
+/// <summary>The files in a host's static pod folder, except etcd.yaml. The kubelet also starts a pod from each of these files.</summary>
 /// <param name="Others">The paths of the files and links. Names with a leading dot are excluded, because the kubelet ignores them.</param>
-/// <param name="OtherEtcds">The subset of those paths that are etcd manifests.</param>
+/// <param name="OtherEtcds">The paths in <paramref name="Others"/> that are etcd manifests.</param>
 internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyList<string> OtherEtcds)
 {
     private const string Script = $$"""
@@ -15,7 +15,10 @@ internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyLis
         echo 'folder|'
         """;
 
-    /// <summary>The query that lists the static pod folder of a host. Its result is null if the host does not report the folder.</summary>
+    /// <summary>
+    /// A query that lists the files in a host's static pod folder. The query's result is null if the host's output contains no listing of
+    /// that folder.
+    /// </summary>
     public static HostQuery<ManifestFolder?> Query { get; } = new(
         Script, answer => answer.Value("folder") is null ? null : new(answer.Values("foreign"), answer.Values("foreign-etcd")));
 }

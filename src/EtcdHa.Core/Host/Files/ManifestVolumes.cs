@@ -4,18 +4,21 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>Describes the host directories and files that a member's manifest mounts as volumes. All paths are host paths.</summary>
-/// <param name="Same">The mounted directories that resolve to the topology's data directory, possibly through a different path.</param>
+/// <summary>
+/// Describes the host directories and files that a member's static pod manifest mounts as volumes. All paths are host paths.
+/// </summary>
+/// <param name="Same">The mounted directories that are the topology's data directory, even if the manifest names it by a different
+/// path.</param>
 /// <param name="Empty">The mounted directories that contain no etcd write-ahead log.</param>
-/// <param name="ConfigLines">The lines that EtcdHa needs from etcd's configuration file, keyed by the file's path.</param>
+/// <param name="ConfigLines">Selected lines of each mounted file that may be etcd's configuration file, keyed by the file's path.</param>
 internal sealed record ManifestVolumes(IReadOnlyList<string> Same, IReadOnlyList<string> Empty, ILookup<string, string> ConfigLines)
 {
-    // The shell function that inspects a manifest's volumes. A shell cannot parse YAML, so the function reports every host path that could
-    // be etcd's data directory or configuration file. PodVolumes then picks the correct path on the workstation. Parsing the manifest first
-    // would need a second SSH round trip for every status query.
+    // The shell function that inspects the volumes of etcd's static pod manifest on a host. A shell cannot parse YAML, so the function
+    // reports every host path that could be etcd's data directory or configuration file. The PodVolumes class later picks the correct path
+    // on the workstation. This design saves an SSH round trip in every status query, because the manifest need not be downloaded first.
     private static string Function => EtcdProcess.FileFunctions + ShellScript.Load("manifest-volumes.sh");
 
-    /// <summary>An empty instance, for a host whose manifest volumes are unknown.</summary>
+    /// <summary>An instance without any volumes. It is used when the volumes of a host's etcd manifest are unknown.</summary>
     public static ManifestVolumes None { get; } = Read(new RemoteAnswer("", ""));
 
     public static HostQuery<ManifestVolumes> Query(EtcdTopology topology) => new(

@@ -5,8 +5,8 @@ using EtcdHa.Core.Documents.Steps;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// Checks a host against the kubeadm HA etcd guide's file lists: every file must exist and be valid, and no other file may exist. Private
-/// keys stay on the host.
+/// Checks a host's certificate and key files against the list of files in the kubeadm HA etcd guide. Every listed file must exist and be
+/// valid, and unlisted files are reported. The check never copies a private key off the host.
 /// </summary>
 internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
 {
@@ -17,7 +17,8 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     private readonly IReadOnlyList<string> _names = KubeadmCertificates.FilesOf(expected.IncludesCaKey);
 
     /// <summary>
-    /// Returns a query with one result per file: the expected files in the kubeadm HA etcd guide's order, then the unexpected files.
+    /// Returns a host query that checks the member's files and yields one result per file. The expected files come first, in the order in
+    /// which the kubeadm HA etcd guide lists them. Any unexpected files follow.
     /// </summary>
     public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
     {
@@ -130,8 +131,8 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
             : findings;
     }
 
-    // Checks that a private key file on the host matches its certificate. If the staging folder has an identical key file, the public key
-    // is taken from that copy. Otherwise the host reports the public key.
+    // Checks that a private key file on the host matches its certificate, by comparing their public keys. If the staging folder has an
+    // identical copy of the key file, the key's public part is read from that copy. If not, the public part that the host reported is used.
     private IEnumerable<FileFinding> KeyFindings(string name, PathState found, MemberFilesInspection inspected)
     {
         string certificateName = name[..^".key".Length] + ".crt";

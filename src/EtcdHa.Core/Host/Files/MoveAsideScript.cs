@@ -5,18 +5,22 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// Shell functions that move files aside instead of deleting them, and that check whether etcd still uses a data directory. Each move is a
-/// synced rename on the same file system to a name with a UTC timestamp, and prints <c>moved|from|to</c>.
+/// Shell functions that rename files instead of deleting them, and that check whether etcd still uses a data directory. A renamed file
+/// stays on the same file system, and its new name contains a UTC timestamp. After each rename, the functions sync the change to disk and
+/// print <c>moved|OLD PATH|NEW PATH</c>.
 /// </summary>
 internal static class MoveAsideScript
 {
-    /// <summary>The exit code if etcd is using the data.</summary>
+    /// <summary>The exit code of a script that refuses to move a data directory's contents because etcd is still using them.</summary>
     public const int InUse = 78;
 
-    /// <summary>The exit code if etcd did not exit in time.</summary>
+    /// <summary>The exit code of the script that stops etcd, if etcd is still running when the timeout expires.</summary>
     public const int StillRunning = 79;
 
-    /// <summary>The shell function <c>aside FROM TO</c>, which renames a path.</summary>
+    /// <summary>
+    /// The shell function <c>aside FROM TO</c>, which renames the file or directory FROM to TO. It does nothing if FROM does not exist, and
+    /// fails if TO already exists.
+    /// </summary>
     public const string Aside = """
         aside() {
             [ -e "$1" ] || [ -L "$1" ] || return 0
@@ -29,19 +33,23 @@ internal static class MoveAsideScript
         """;
 
     /// <summary>
-    /// The shell command that renames a leftover etcd.yaml.stopped file with a timestamp, so that the active manifest can be moved to that
-    /// path. Requires <see cref="Functions"/>.
+    /// The shell command that adds a timestamp to the name of a leftover etcd.yaml.stopped file. This frees the name etcd.yaml.stopped,
+    /// which the current manifest gets when etcd is stopped. The script must define <see cref="Functions"/> before this command.
     /// </summary>
     public static string ArchiveStoppedManifest { get; }
         = $"aside {PosixShell.Quote(MemberSteps.StoppedManifestPath)} {PosixShell.Quote(MemberSteps.StoppedManifestPath)}.$stamp\n";
 
-    /// <summary>The shell functions that move etcd's data aside and check for running processes.</summary>
+    /// <summary>
+    /// The shell functions that move etcd's data out of the way without deleting it, and that check for running processes.
+    /// </summary>
     /// <remarks>
-    /// <para><c>data_aside DIRECTORY LOG</c> moves etcd's "member" folder into a new directory next to the data directory. If the data
-    /// directory is a mount point or a link, the folder is renamed inside it instead. The data directory itself is never moved.</para>
-    /// <para>The data counts as in use while any etcd holds the lock (flock) on the database. Another user's process that is merely named
-    /// etcd does not count.</para>
-    /// <para><c>runs PID:START …</c> checks whether any of the given processes is still running.</para>
+    /// <para><c>data_aside DIRECTORY LOG</c> moves the "member" folder out of etcd's data directory, into a new sibling directory. If the
+    /// data directory is a mount point or a link, the "member" folder is instead renamed within the data directory. The data directory
+    /// itself is never moved.</para>
+    /// <para>The functions consider the data to be in use while an etcd process holds the file lock (flock) on the database. A process of
+    /// another user is not considered to use the data just because it is named etcd.</para>
+    /// <para><c>runs PID:START …</c> checks whether any of the given processes is still running. Each process is identified by its ID and
+    /// its start time.</para>
     /// </remarks>
     public const string Functions = Aside + """
         stamp=$(date -u +%Y%m%dT%H%M%SZ)
@@ -74,14 +82,16 @@ internal static class MoveAsideScript
         """;
 
     /// <summary>
-    /// Returns a script that stops etcd by moving its manifest out of the static pod folder. The script waits until the given etcd
-    /// processes, and any other process that uses etcd's data, have exited. If etcd does not exit, or if the script ends early, the
-    /// manifest is put back, so that the kubelet keeps managing etcd. The shell function <c>back</c> also puts the manifest back.
+    /// Returns a script that stops etcd by moving its manifest out of the static pod folder. The script then waits for the given etcd
+    /// processes to exit, and for any other process that uses etcd's data. If etcd does not exit, or if the script is interrupted, the
+    /// script restores the manifest, so that the kubelet keeps managing etcd. The script also defines the shell function <c>back</c>, which
+    /// later commands can call to restore the manifest.
     /// </summary>
     /// <param name="wait">How long to wait for the processes to exit.</param>
-    /// <param name="isForGood">Whether to also wait until no etcd has been running for 3 s. A crash-looping etcd is often not running, and
-    /// the kubelet may start it once more before it notices that the manifest is gone.</param>
-    /// <param name="keptAs">The path to move the manifest to; null for a timestamped name in the parent of the static pod folder.</param>
+    /// <param name="isForGood">Whether to also wait until no etcd process has existed for 3 seconds. This covers a crash-looping etcd,
+    /// which the kubelet may start once more before it notices that the manifest is gone.</param>
+    /// <param name="keptAs">The path to move the manifest to. If null, the manifest moves to the parent of the static pod folder, and gets
+    /// a timestamp in its name.</param>
     public static string Stop(
         string manifest, IEnumerable<EtcdProcess> etcds, string data, TimeSpan wait, bool isForGood, string? keptAs = null)
     {

@@ -13,8 +13,8 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
     private static readonly TimeSpan ChunkTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan HashTime = TimeSpan.FromMinutes(10);
 
-    /// <summary>Wraps a local file.</summary>
-    /// <param name="file">The file, which is left open.</param>
+    /// <summary>Creates a <see cref="RemoteFile"/> that reads its chunks from a file on the workstation.</summary>
+    /// <param name="file">The open file. The caller remains responsible for closing it.</param>
     public static RemoteFile Of(FileStream file, string sha256) => new(file.Length, sha256, async (offset, length, token) =>
     {
         byte[] piece = new byte[Math.Min(length, file.Length - offset)];
@@ -22,7 +22,10 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
         return piece.AsMemory(0, count);
     });
 
-    /// <summary>Opens a file on a host and computes its checksum. The file must no longer be written to.</summary>
+    /// <summary>
+    /// Opens a file on a host for reading, and computes its SHA-256 checksum. The caller must ensure that no process still writes to the
+    /// file.
+    /// </summary>
     public static async Task<RemoteFile> OfAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
         RemoteFile file = await WithoutChecksumAsync(session, path, cancellationToken);
@@ -31,7 +34,10 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
         return answer.ThrowIfFailed().Text is { Length: > 64 } sum ? file with { Sha256 = sum[..64] } : throw answer.Answer.Unreadable();
     }
 
-    /// <summary>Opens a file on a host for partial reads, without a checksum. <see cref="Sha256"/> is empty.</summary>
+    /// <summary>
+    /// Opens a file on a host so that it can be read in chunks. The file's checksum is not computed, so <see cref="Sha256"/> is empty in
+    /// the result.
+    /// </summary>
     public static async Task<RemoteFile> WithoutChecksumAsync(HostSession session, string path, CancellationToken cancellationToken)
     {
         string file = PosixShell.Quote(path);
@@ -69,8 +75,8 @@ internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, Ca
         {
             ReadOnlyMemory<byte> piece = await ReadAsync(offset, ChunkLength, cancellationToken);
 
-            // Read the uploaded data with head instead of the remote shell's `input` function. That function reads byte by byte, which is
-            // slower than the network transfer.
+            // On the host, read the uploaded chunk with the head command. EtcdHa's shell function "input" could also read the chunk, but it
+            // reads byte by byte and would slow down the upload.
             string append = string.Create(CultureInfo.InvariantCulture, $"""
                 truncate -s {offset} -- {path}
                 head -c {RemoteShellProtocol.EncodedLength(piece.Length)} <&3 | base64 -d >> {path}

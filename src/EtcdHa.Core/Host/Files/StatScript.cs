@@ -30,9 +30,9 @@ internal static class StatScript
         """;
 
     /// <summary>
-    /// The shell function that prints a unit's state. It calls systemctl once, so that the fields are consistent. The process start time
-    /// comes from /proc, the only source that needs no date parser. The time is rounded up, so that a process never seems older than files
-    /// written before it started.
+    /// The shell function that prints the state of a systemd unit. The function calls systemctl only once, so that all values describe the
+    /// same moment. The start time of the unit's process is read from /proc, which avoids parsing a date. The start time is rounded up, so
+    /// that a file written before the process started never appears to be newer than the process.
     /// </summary>
     public const string UnitFunction = PosixShell.Newline + """
         unit() {
@@ -52,21 +52,24 @@ internal static class StatScript
 
         """;
 
-    // The separator between a process's command-line arguments in the output of UnitFunction. It replaces the NUL that /proc uses.
+    // The character that separates a process's command-line arguments in the output of UnitFunction. /proc separates the arguments with
+    // NUL, and UnitFunction replaces each NUL with this character.
     private const char ArgumentSeparator = '\x1f';
 
-    // The shell function that inspects files and directories on a host. It starts only three processes for any number of paths, because
-    // starting processes is slow. It appends "/." to a directory name, so that a link to a directory is followed. It leaves the output of
-    // sha256sum in $sums for later queries. Note that sha256sum puts a backslash before the checksum if the file name contains a backslash.
+    // The shell function that inspects files and directories on a host. The function starts only three processes for any number of paths,
+    // because starting processes is slow. It appends "/." to a directory name, so that a symbolic link to a directory is followed. It
+    // leaves the output of sha256sum in the shell variable $sums for later queries. In that output, a line starts with a backslash if its
+    // file name contains a backslash.
     private static string PathFunction => ShellScript.Load("stat.sh");
 
-    /// <param name="paths">The paths, each absolute or <c>~/…</c>.</param>
+    /// <summary>Returns a shell script that prints the state of the given paths and systemd units on a host.</summary>
+    /// <param name="paths">The paths to inspect. Each path is absolute or starts with <c>~/</c>.</param>
     public static string Script(IEnumerable<string> paths, IEnumerable<string> units) => Identity + UnitFunction + PathFunction
         + "printf 'user|%s|%s|%s\\n' \"$user\" \"$group\" \"$home\"\n"
         + $"stat_paths {PosixShell.Join(paths)}\n"
         + string.Concat(units.Select(unit => $"unit {PosixShell.Quote(unit)}\n"));
 
-    /// <summary>Parses the output of <see cref="Script"/>.</summary>
+    /// <summary>Parses the states of paths and systemd units from the output of <see cref="Script"/>.</summary>
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output does not have the expected format.</exception>
     public static HostState Read(RemoteAnswer answer, IReadOnlyList<string> paths, IReadOnlyList<string> units)
     {
@@ -85,7 +88,8 @@ internal static class StatScript
             : throw answer.Unreadable();
     }
 
-    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output has no unit line.</exception>
+    /// <summary>Parses the state of a systemd unit from a host's response.</summary>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the response has no line that describes a unit.</exception>
     public static UnitState ReadUnitLine(RemoteAnswer answer)
         => answer.Text.Split('\n').Select(line => line.Split(RemoteAnswer.Separator)).FirstOrDefault(IsUnit) is { } fields
             ? ReadUnit(fields)

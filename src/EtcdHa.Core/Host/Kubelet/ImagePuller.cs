@@ -143,12 +143,12 @@ internal static class ImagePuller
         return (tool, runtime);
     }
 
-    // Docker Engine has no CRI endpoint.
+    // Returns the container runtime's CRI endpoint. Returns null for Docker Engine, which has no CRI endpoint.
     private static string? EndpointOf(ObservedRuntime? runtime)
         => runtime?.Runtime == EtcdContainerRuntime.Docker ? null : runtime?.Endpoint;
 
-    // Returns a hint about the containerd registry settings that ctr ignores. Because of them, the kubelet may be able to pull an image
-    // that ctr cannot.
+    // Returns a hint for the error message about an image that ctr failed to pull. The hint says that ctr ignores some of containerd's
+    // registry settings. The kubelet does use those settings, so it may still be able to pull the image.
     private static string IgnoredSettings(ImageTool tool, ObservedRuntime? runtime, string image)
     {
         string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
@@ -158,9 +158,9 @@ internal static class ImagePuller
                 + " Install crictl on the host to pull with all of containerd's settings.";
     }
 
-    // Returns a script that chooses the directory with containerd's registry settings to pass to ctr. containerd's config_path can list
-    // several directories, but ctr accepts only one. The script picks the first directory that has a subfolder for the registry or a
-    // subfolder named _default, as containerd does (HostDirFromRoot). A subfolder name can write the registry's port as :5000 or _5000_.
+    // Returns a script that chooses which directory of registry settings to pass to ctr. containerd's config_path can list several such
+    // directories, but ctr accepts only one. Like containerd (HostDirFromRoot), the script picks the first directory that has a subfolder
+    // named after the registry or named _default. For a registry with a port, both host:5000 and host_5000_ are valid subfolder names.
     private static string HostsScript(string? configPath, string registry)
     {
         string[] names = [registry, registry.Replace(':', '_') + "_", "_default"];

@@ -3,7 +3,9 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>A command-line tool that pulls images, and its shell commands.</summary>
+/// <summary>
+/// A command-line tool that can pull container images, such as crictl, together with the shell commands that invoke the tool.
+/// </summary>
 /// <param name="Inspect">The command that prints details of <c>$image</c>, including its ID or digest. It prints nothing or fails if the
 /// image is absent.</param>
 /// <param name="Pull">The command that pulls <c>$image</c>. ctr reads the registry's mirrors from the directory <c>$hosts</c>.</param>
@@ -12,7 +14,8 @@ namespace EtcdHa.Core.Host.Kubelet;
 internal sealed partial record ImageTool(string Name, string Inspect, string Pull, string? Run)
 {
     /// <summary>
-    /// The shell command that prints the image details from <see cref="QueryScript"/> as one line that starts with <c>image|</c>.
+    /// A shell command that prints the details of a container image as one line that starts with <c>image|</c>. The command must run after
+    /// <see cref="QueryScript"/>, which stores the details in <c>$found</c>.
     /// </summary>
     public const string PrintFound = """
         printf 'image|%s\n' "$(printf '%s' "$found" | tr '\n' ' ')"
@@ -27,7 +30,10 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     /// <summary>The supported tools, in order of preference for a host whose container runtime is unknown.</summary>
     public static IReadOnlyList<string> Names { get; } = ["crictl", "ctr", "podman", "docker"];
 
-    /// <summary>Returns the best installed tool, preferring one that uses the image store of the kubelet's container runtime.</summary>
+    /// <summary>
+    /// Chooses one of the installed tools that can pull container images; returns null if none is installed. A tool that uses the same
+    /// image store as the kubelet's container runtime is preferred.
+    /// </summary>
     public static ImageTool? Choose(EtcdContainerRuntime? runtime, string? endpoint, IEnumerable<string> present)
     {
         string? name = Preference(runtime).Concat(Names).FirstOrDefault(present.Contains);
@@ -41,7 +47,8 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     public bool IgnoresRuntimeSettings => Name == "ctr";
 
     /// <summary>
-    /// Returns an image's registry, including the port. The registry is the first part of the name if that looks like a host name.
+    /// Returns the registry of a container image, including the registry's port. If the part of the image name before the first slash looks
+    /// like a host name, that part is the registry. Otherwise the registry is Docker Hub.
     /// </summary>
     public static string RegistryOf(string image)
     {
@@ -66,7 +73,8 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     /// <summary>Returns the <c>sha256:…</c> ID or digest in a tool's output; null if there is none.</summary>
     public static string? DigestIn(string text) => Digest().Match(text) is { Success: true } digest ? digest.Value : null;
 
-    // podman and CRI-O share an image store. Docker has its own store, even though it runs on containerd.
+    // Returns the command-line tools that use the same image store as a container runtime, in order of preference. podman shares the image
+    // store of CRI-O. Docker does not share the image store of containerd, even though Docker runs on containerd.
     private static string[] Preference(EtcdContainerRuntime? runtime) => runtime switch
     {
         EtcdContainerRuntime.Containerd => ["crictl", "ctr"],

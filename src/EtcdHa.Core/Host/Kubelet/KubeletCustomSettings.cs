@@ -5,8 +5,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>
-/// Handles custom kubelet settings in files that will be replaced or no longer used. It warns about the settings that are lost, and keeps
-/// each replaced file under another name.
+/// Protects the operator's custom settings in kubelet files that EtcdHa replaces or stops using. This class warns about each setting that
+/// will no longer apply, and backs up the replaced files.
 /// </summary>
 internal static class KubeletCustomSettings
 {
@@ -21,7 +21,8 @@ internal static class KubeletCustomSettings
     public static string QueryScript(KubeletOptions options) => $"set -- {PosixShell.Join(Paths(options))}\n{Script}";
 
     /// <summary>
-    /// Returns the given changes, with a backup added for each kubelet file whose custom settings would be lost. Does not change the host.
+    /// Adds a backup to each planned change that would overwrite custom settings in a kubelet file, and returns the resulting changes. Does
+    /// not change the host.
     /// </summary>
     /// <param name="warnings">Receives warnings that name the lost settings.</param>
     public static IReadOnlyList<StepChange> Keep(
@@ -42,16 +43,17 @@ internal static class KubeletCustomSettings
                 return change;
             }
 
-            // The drop-in that is being replaced may refer to the kubelet configuration file at the path from the kubeadm HA etcd guide.
-            // The new drop-in refers to a different file, so warn that the settings in the old file no longer apply.
+            // The kubelet's old systemd drop-in may use the configuration file that the kubeadm HA etcd guide creates. The new drop-in uses
+            // a different configuration file, so warn that the settings in the guide's file will no longer apply.
             string guidePath = KubeletOptions.GuideConfigPath;
             if (change.Path == options.DropInPath && guidePath != options.ConfigPath && old.Contains(guidePath, StringComparison.Ordinal))
             {
                 WarnIfDropped(guidePath, texts[guidePath], "no drop-in refers to this file any more");
             }
 
-            // Put the checksum of the replaced file in the name of its backup. A repeated command then reuses the backup, and a file with
-            // different content never overwrites it. systemd ignores the backup, because its name does not end in .conf.
+            // Name the backup after the checksum of the file that is replaced. Repeating the command then creates no second backup, and
+            // backups with different content never overwrite each other. systemd ignores the backup, because its name does not end in
+            // .conf.
             string kept = $"{change.Path}.{answer.State.Paths[change.Path].Sha256[..8]}";
             return WarnIfDropped(change.Path, old, $"the old file is kept as {kept}")
                 ? change with { BackupPath = kept, Reason = $"{change.Reason}; the old file is kept as {kept}" }

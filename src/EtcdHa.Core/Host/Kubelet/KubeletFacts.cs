@@ -21,7 +21,8 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRunti
     public string? Kubeconfig { get; init; }
 
     /// <summary>
-    /// The shell function <c>answer PROGRAM …</c>, which runs a program with a timeout. A program that hangs counts as failed.
+    /// The shell function <c>answer PROGRAM …</c>, which runs a program with a timeout of 8 seconds. The function fails if the program is
+    /// missing, fails, or times out.
     /// </summary>
     public const string AnswerFunction = """
         answer() {
@@ -31,10 +32,10 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRunti
 
         """;
 
-    // The script that collects facts about the kubelet and the container runtimes. It reads the kubelet's path from the main systemd unit
-    // file, because EtcdHa's drop-in may still name an older binary. It asks containerd to dump its effective configuration, with imports,
-    // defaults and older formats resolved. That dump may hold registry passwords, so only the lines about plugins, cgroups, config_path and
-    // the sandbox image leave the host.
+    // The script that collects facts about the kubelet and the container runtimes on a host. The script takes the path of the kubelet
+    // binary from the kubelet's main systemd unit file, because EtcdHa's systemd drop-in may still name an older binary. The script also
+    // reads containerd's effective configuration. That configuration may contain registry passwords, so the script prints only the lines
+    // about plugins, cgroups, config_path and the sandbox image.
     private static string Script => AnswerFunction + ShellScript.Load("kubelet-facts.sh");
 
     public static HostQuery<KubeletFacts> Query { get; } = new(

@@ -5,9 +5,10 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>The desired kubelet settings for a host, and the changes that apply them.</summary>
+/// <summary>The desired kubelet settings for a host, and the changes that the host needs to match those settings.</summary>
 /// <param name="Version">The version from <c>kubelet --version</c>; null if unknown.</param>
-/// <param name="Changes">One entry for each kubelet file, directory or systemd unit, including those that need no change.</param>
+/// <param name="Changes">One entry for each of the kubelet's files, directories and systemd units. An item that is already correct also has
+/// an entry.</param>
 internal sealed record KubeletDecision(KubeletSettings Settings, string? Version, UnitState Unit, IReadOnlyList<StepChange> Changes);
 
 /// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
@@ -18,14 +19,13 @@ internal static class KubeletInstaller
     private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
 
     /// <summary>
-    /// Detects the kubelet's version and container runtime, and installs the drop-in and configuration in the format that this kubelet
-    /// version needs. If anything changed, restarts the kubelet and waits until it runs with the new files. A KubeletConfiguration file
-    /// that the new format does not use is left in place.
+    /// Installs the kubelet's systemd drop-in and configuration on a host, in the format that the host's kubelet version and container
+    /// runtime need. If anything changed, restarts the kubelet and waits until the kubelet runs with the new files. An existing
+    /// KubeletConfiguration file is not deleted, even if the new drop-in does not use it.
     /// </summary>
-    /// <exception cref="EtcdHostException">
-    /// The errors of <see cref="Query"/>: nothing was changed. <c>KubeletNotRunning</c>: the kubelet did not start; the message ends with
-    /// its journal. <c>KubeletDropInOverridden</c>: the kubelet is running without the new configuration.
-    /// </exception>
+    /// <exception cref="EtcdHostException">The kubelet is unusable (see <see cref="Query"/>), and nothing was changed.
+    /// <c>KubeletNotRunning</c>: the kubelet did not start; the error message ends with the kubelet's systemd log.
+    /// <c>KubeletDropInOverridden</c>: the kubelet is running without the new configuration.</exception>
     public static async Task<EtcdKubeletService> InstallAsync(
         HostSession session, MemberTarget target, KubeletOptions options, StepTools tools, CancellationToken cancellationToken)
     {

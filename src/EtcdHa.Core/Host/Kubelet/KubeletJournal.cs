@@ -8,9 +8,12 @@ internal static partial class KubeletJournal
 {
     private const int MaximumLines = 3;
 
-    /// <summary>Returns the last distinct error lines, without the klog header. If there are no errors, returns the last lines.</summary>
-    /// <param name="journal">The messages of one kubelet run, or of several runs in a crash loop, oldest first.</param>
-    /// <returns>At most three lines, joined by <c>"; "</c>; empty when there are none.</returns>
+    /// <summary>
+    /// Returns the last distinct error messages from the kubelet's log, without their klog headers. If the log has no errors, returns its
+    /// last messages of any severity.
+    /// </summary>
+    /// <param name="journal">The kubelet's log messages, oldest first. They can span several starts of a crashing kubelet.</param>
+    /// <returns>At most three messages, joined by <c>"; "</c>; an empty string if the log is empty.</returns>
     public static string Excerpt(string journal)
     {
         (string Severity, string Text)[] lines = [.. journal.Split('\n').Where(l => !string.IsNullOrWhiteSpace(l)).Select(Parse)];

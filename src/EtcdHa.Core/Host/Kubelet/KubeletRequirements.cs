@@ -3,14 +3,14 @@ using EtcdHa.Core.Documents.Kubelet;
 
 namespace EtcdHa.Core.Host.Kubelet;
 
-/// <summary>Checks what the kubelet requires of a host, other than a container runtime, to start etcd.</summary>
+/// <summary>Checks that a host meets the kubelet's requirements for starting etcd. The container runtime is not checked here.</summary>
 internal static partial class KubeletRequirements
 {
     private const int LongestPodName = 253;
 
     /// <summary>
-    /// Returns the problems that would keep the kubelet on a host from starting etcd. Each entry has the preflight check that reports the
-    /// problem, and the error that an installation would throw.
+    /// Returns the problems that would prevent a host's kubelet from starting etcd. Each problem is returned as a pair: the preflight check
+    /// that reports it, and the error that an installation would throw.
     /// </summary>
     public static IEnumerable<(EtcdHostCheckKind Check, EtcdHostException Error)> Unmet(
         MemberTarget target, KubeletOptions options, KubeletFacts facts)

@@ -3,9 +3,10 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <summary>Detects a kubelet that belongs to a Kubernetes cluster.</summary>
 internal static class KubernetesNode
 {
-    // Looks for a kubeconfig in both the running kubelet's command line and its systemd unit, because a stopped kubelet rejoins its cluster
-    // at the next start. The unit's environment variables are searched only if its command refers to variables. A kubeconfig counts only if
-    // the file exists, because kubeadm's drop-in names such files even on a new host.
+    // A script that finds the kubelet's kubeconfig, which shows that the host is a Kubernetes node. The script searches the running
+    // kubelet's command line. It also searches the kubelet's systemd unit, because a stopped kubelet rejoins its cluster when it starts.
+    // The unit's environment variables are searched only if ExecStart uses variables. A kubeconfig path is ignored if the file does not
+    // exist, because kubeadm's drop-in contains such paths even on a new host.
     private const string Script = """
         shown=$(systemctl show -p MainPID -p ExecStart -p Environment -p EnvironmentFiles -- kubelet.service 2>/dev/null) || shown=
         words= variables= files= previous=

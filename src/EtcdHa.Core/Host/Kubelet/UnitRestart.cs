@@ -5,17 +5,17 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>
-/// <para>The scripts that reload systemd, enable and restart the kubelet, wait until it is up, and print the unit's state.</para>
-/// <para>The kubelet is up when its main process is unchanged and listens on the healthz port, 127.0.0.1:10248. It opens that port only
-/// after it has reached the container runtime and opened the manifest folder (kubelet <c>cmd/kubelet/app/server.go</c>, <c>run</c>). The
-/// port is read from /proc, so the check needs no extra program on the host.</para>
-/// <para>The kubelet can still exit after opening the port. Unless a later check covers that, the script also waits up to 0.75 s for the
-/// kubelet to log the start of its plugin manager, which follows the last startup step that can be fatal (<c>pkg/kubelet/kubelet.go</c>,
-/// <c>initializeRuntimeDependentModules</c>).</para>
+/// <para>The shell scripts that enable and restart the kubelet, wait until it has started, and print the state of its systemd unit.</para>
+/// <para>The kubelet counts as started when it listens on its healthz port, 127.0.0.1:10248, and systemd has not had to restart it again.
+/// The kubelet opens that port only after it has reached the container runtime and opened the manifest folder (<c>run</c> in
+/// <c>cmd/kubelet/app/server.go</c>). The scripts look up the port in /proc, so they need no extra program on the host.</para>
+/// <para>The kubelet can still fail after opening the port. The scripts therefore wait up to 0.75 s more, until the kubelet logs the start
+/// of its plugin manager. No fatal startup step follows that log line (<c>initializeRuntimeDependentModules</c> in
+/// <c>pkg/kubelet/kubelet.go</c>). This extra wait is skipped if a later check of etcd would reveal a failed kubelet anyway.</para>
 /// </summary>
 internal static class UnitRestart
 {
-    /// <summary>The exit code if the kubelet did not start. The script's output is then the kubelet's journal.</summary>
+    /// <summary>The exit code of the wait script if the kubelet did not start. The script then prints the kubelet's systemd log.</summary>
     public const int NotRunning = 70;
 
     private const string Listening = """
@@ -23,8 +23,8 @@ internal static class UnitRestart
 
         """;
 
-    // The script that restarts the kubelet. If the kubelet's healthz port was already open before the restart, another program may own the
-    // port. In that case, an open port does not show that the kubelet has started.
+    // The script that restarts the kubelet. It also prints which signal to wait for afterwards. An open healthz port is not used as the
+    // only signal if the port was already open before the restart, because another program may own the port.
     private const string Restart = """
         since=$(date +%s) wait_for=port
         [ "$later" = 1 ] && ! listening || wait_for=start
@@ -39,17 +39,17 @@ internal static class UnitRestart
 
     /// <summary>Returns the script that reloads systemd, and enables and restarts the kubelet.</summary>
     /// <param name="isEnabled">Whether the kubelet's systemd unit is already known to be enabled.</param>
-    /// <param name="isVerifiedLater">Whether a later check of etcd also verifies that the kubelet runs
-    /// (<see cref="StepTools.EtcdVerifiesKubelet"/>).</param>
+    /// <param name="isVerifiedLater">Whether etcd is checked later in a way that would reveal a failed kubelet
+    /// (<see cref="StepTools.EtcdVerifiesKubelet"/>). If so, the wait for the kubelet can be shorter.</param>
     public static string Script(string unit, bool isEnabled, bool isVerifiedLater)
         => $"name={PosixShell.Quote(unit)} enabled={(isEnabled ? 1 : 0)} later={(isVerifiedLater ? 1 : 0)}\n" + Listening + Restart;
 
     /// <summary>
-    /// Returns a script that waits for the kubelet to start. The script changes nothing, so other scripts can change the host at the same
-    /// time.
+    /// Returns a script that waits for the kubelet to start after a restart. The script is read-only, so it can run while other scripts
+    /// change the host.
     /// </summary>
-    /// <param name="wait">How long to wait for the kubelet after systemctl has returned.</param>
-    /// <param name="restarted">The output of <see cref="Script"/>.</param>
+    /// <param name="wait">How long to wait for the kubelet after <c>systemctl restart</c> has returned.</param>
+    /// <param name="restarted">The output of the restart script (<see cref="Script"/>).</param>
     public static string WaitScript(string unit, TimeSpan wait, RemoteAnswer restarted)
     {
         return StatScript.UnitFunction + Listening + string.Create(

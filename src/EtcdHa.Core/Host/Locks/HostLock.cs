@@ -4,17 +4,17 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// The lock that one command holds on one host. The first script that changes the host acquires the lock in the same round trip, and every
-/// later script first checks that the lock is still held. A heartbeat renews the lock between scripts; without heartbeats, the lock
-/// expires. The command releases the lock when it ends.
+/// A lock on one host, which prevents other EtcdHa commands from changing that host. A command acquires the lock as part of its first
+/// script that changes the host. Each later script first checks that the command still holds the lock. Between scripts, a heartbeat renews
+/// the lock, which would otherwise expire. The command releases the lock when it ends.
 /// </summary>
-/// <param name="shell">Returns the host's current shell, which changes after a dropped connection.</param>
+/// <param name="shell">Returns the current remote shell on the host. The shell is replaced after a dropped SSH connection.</param>
 internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDisposable
 {
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(5);
 
-    // The timeout for releasing the lock. It is long enough for a busy host, because a lock that is not released blocks the next command.
-    // After Ctrl+C, a shorter timeout applies.
+    // The timeout for releasing the lock on a host. The value is generous so that the release also succeeds on a busy host. An unreleased
+    // lock would block the next command. After Ctrl+C, a shorter timeout applies.
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(20);
 
     private CancellationTokenSource _ending = new();
@@ -25,12 +25,13 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private string? _seen;
 
     /// <summary>
-    /// Remembers the host's change counter, which increases whenever EtcdHa changes the host. A later script compares the counter to detect
-    /// changes by another command. Only the value from the first query of the host is kept, because the plan may be based on that query.
+    /// Remembers the host's change counter, a number that increases whenever EtcdHa changes the host. Before this command changes the host,
+    /// it reads the counter again to detect changes by other commands. Only the first value passed to this method is kept, because the plan
+    /// may be based on the host's state at that time.
     /// </summary>
     public void RecordChangeCounter(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
-    /// <summary>Acquires the lock, or confirms that this command still holds it.</summary>
+    /// <summary>Acquires the lock on the host. If this command already acquired the lock, checks that the command still holds it.</summary>
     /// <exception cref="EtcdLockException"><c>HostLocked</c>, <c>HostLockLost</c>, <c>HostStepStillRunning</c>.</exception>
     public async Task<RemoteOutput> AcquireAsync(CancellationToken cancellationToken)
         => (await RunAsync(new RemoteScript("acquire the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
@@ -42,10 +43,11 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         => RunAsync(script with { Text = HostLockScript.Wrap(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
     /// <summary>
-    /// Warns about an earlier command that was interrupted on the host, and removes that command's temporary files. Call this method only
-    /// if the host needs no change. Otherwise, the first change does the same cleanup when it acquires the host's lock.
+    /// Warns that an earlier command was interrupted on the host, and removes that command's temporary files. Call this method only for a
+    /// host that needs no changes. On a host that does need changes, the same cleanup happens automatically when the host's lock is
+    /// acquired.
     /// </summary>
-    /// <param name="openRun">The run ID of the command that was unfinished when the host was inspected.</param>
+    /// <param name="openRun">The run ID of the earlier command that had not finished when the host was inspected.</param>
     public async Task CleanUpInterruptedRunAsync(string openRun, CancellationToken cancellationToken)
     {
         if (!_isHeld && openRun != run.Identity.RunId)
@@ -56,13 +58,13 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdLockException)
             {
-                // The host is still locked, so the earlier command was not interrupted and is still running. That command will remove its
-                // own temporary files.
+                // Another command holds the host's lock. This means that the command that seemed interrupted is in fact still running. No
+                // cleanup is needed, because that command will remove its own temporary files.
             }
         }
     }
 
-    /// <summary>Releases the lock if the host is reachable. Otherwise the lock expires.</summary>
+    /// <summary>Releases this command's lock on the host. If the host is unreachable, the lock stays in place until it expires.</summary>
     public async Task ReleaseAsync()
     {
         await _ending.CancelAsync();
@@ -123,8 +125,9 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         throw output.Answer.Unreadable();
     }
 
-    // Removes the output of the locking code from a script's output. Returns null if the script never started. The locking code takes the
-    // host's lock, writes the journal, and then prints a marker line; the script's own output follows that line.
+    // Returns a script's output without the lines from the wrapper that runs before the script. The wrapper acquires the host's lock,
+    // writes the journal, and prints a marker as its last line. Returns null if the marker is missing, which means that the script never
+    // started.
     private static RemoteOutput? OwnOutput(RemoteOutput output)
     {
         ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.StartMarker + "\n");
@@ -133,7 +136,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         return start == 0 && !all.StartsWith(line) ? null : output with { Output = output.Output[(start + line.Length)..] };
     }
 
-    // A failed heartbeat is not an error. The next change checks whether the lock is still held.
+    // Periodically renews the lock on the host. A failed renewal is not an error, because the next script that changes the host checks
+    // whether the lock is still held.
     private async Task HeartbeatAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(run.Times.Heartbeat);
@@ -141,14 +145,14 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         {
             try
             {
-                // Let a lock heartbeat that has started run to completion. If it were cancelled, the cancellation could still be stopping
-                // the heartbeat script when the release of the lock begins.
+                // Do not cancel the script that renews the host's lock. Stopping a script takes time, and could overlap with the script
+                // that releases the lock.
                 await shell().RunAsync(Script("renew the lock", HostLockScript.Heartbeat(run)), CancellationToken.None);
             }
             catch (EtcdSudoException e)
             {
-                // sudo failed, so stop the heartbeats and let the host's lock expire. Each further heartbeat, or releasing the lock, would
-                // be another failed authentication and could lock out the user account.
+                // sudo failed on the host, so stop renewing the host's lock and let it expire. Renewing or releasing the lock needs sudo
+                // again, and repeated sudo failures could lock the user's account.
                 run.Log.Verbose($"{shell().Host}: stopped sending lock heartbeats: {e.Message}");
                 _mayBeHeld = false;
                 return;

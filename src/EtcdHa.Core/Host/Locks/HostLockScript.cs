@@ -3,11 +3,13 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// <para>The shell scripts, run as root, that manage a host's lock and journal. Both files consist of lines with fields separated by
-/// '|'.</para>
-/// <para>The lock is a file in /run, so a reboot clears it. It records its holder and the last heartbeat, and is modified only under an
-/// advisory lock (flock). A script that changes the host holds a second flock, so no other command takes over before the script exits, even
-/// if its workstation is gone. The journal is on disk, and is replaced atomically and synced.</para>
+/// <para>The shell scripts that manage a host's lock file and journal file. The scripts run as root. Both files consist of lines with
+/// fields separated by '|'.</para>
+/// <para>The lock file is in /run, so a reboot removes it. It records which EtcdHa command holds the lock, and when that command last
+/// renewed it. Scripts use flock to modify the lock file one at a time.</para>
+/// <para>A script that changes the host holds a flock on a second file until it exits. No other command can take over the lock during that
+/// time, even if the workstation that started the script has disconnected.</para>
+/// <para>The journal file is on disk. Each update replaces it atomically and syncs it.</para>
 /// </summary>
 internal static class HostLockScript
 {
@@ -27,13 +29,14 @@ internal static class HostLockScript
     public const int NoFlock = 94;
 
     /// <summary>
-    /// The line that the locking code prints just before it runs a script. The output after this line is the script's own.
+    /// The marker line that is printed after the host's lock is acquired, just before the script that changes the host starts. All output
+    /// after the marker comes from that script.
     /// </summary>
     public const string StartMarker = "begun|";
 
     /// <summary>
-    /// The script that is added to every host query. It prints a counter that increases whenever EtcdHa changes the host. If a command has
-    /// not finished on the host, the script also prints that command's run ID.
+    /// The script that is added to every host query. It prints the host's change counter, which increases whenever EtcdHa changes the host.
+    /// If an EtcdHa command has started on the host but not finished, the script also prints the ID of that command's execution.
     /// </summary>
     public const string ChangeCounterQuery = Changes + """
         changes; printf 'changes|%s\n' "$changes"
@@ -54,16 +57,17 @@ internal static class HostLockScript
 
     private const string Changes = "changes() { changes=; [ ! -r /run/etcdha/changes ] || read -r changes < /run/etcdha/changes || :; }\n";
 
-    // The shell functions that the lock scripts share. They must work in dash, bash and BusyBox, so they cannot use flock -w, which BusyBox
-    // lacks.
+    // The shell functions that are shared by the scripts that lock and unlock a host. The functions must work in dash, bash and BusyBox.
+    // They therefore avoid flock -w, which BusyBox does not support.
     private static string Functions => Changes + ShellScript.Load("lock-functions.sh");
 
-    // The script that acquires the host's lock. If an earlier command was interrupted, the script also deletes that command's temporary
-    // files from the directories listed in the journal. Deleting them is safe, because none of that command's scripts is still running.
+    // The script that acquires the host's lock. If an earlier EtcdHa command was interrupted on the host, this script also deletes the
+    // temporary files that it left behind. The host's journal lists their directories. Deleting the files is safe, because no script of the
+    // interrupted command is still running.
     private static string Begin => ShellScript.Load("lock-acquire.sh");
 
-    // The shell code that runs after a script has changed the host. It treats an exit code of 128 or more as a script that was stopped by a
-    // signal.
+    // The shell code that is appended to every script that changes the host. It writes the script's exit code to the host's journal. If the
+    // exit code is 128 or more, the journal records that a signal stopped the script.
     private const string End = """
 
         )
@@ -95,8 +99,8 @@ internal static class HostLockScript
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
 
-        // The outer shell ignores signals and holds the flock until the wrapped script has exited. Otherwise, after a signal, another
-        // command could lock the host while the script is still running.
+        // The outer shell ignores signals, so that it keeps its file lock (flock) until the script that it wraps has exited. If a signal
+        // ended the outer shell early, another EtcdHa command could lock the host while the wrapped script is still running.
         return Variables(run, isHeld, seen) + Functions + Begin + $$"""
             count
             { [ -f "$journal" ] || who; {{string.Concat(staged)}}printf 'step|%s|%s\n' "$clock" {{Quote(step)}}; } | write_journal
@@ -121,8 +125,9 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// Returns a script that releases the host's lock. The script first waits until no other script of this command is running on the host.
-    /// If the command's last script ran to completion, the journal is also archived.
+    /// Returns a script that releases the host's lock. Before releasing the lock, the script waits until every other script that this
+    /// EtcdHa command started on the host has exited. It also archives the host's journal, unless the last of those scripts was
+    /// interrupted.
     /// </summary>
     public static string Release(HostRun run) => Variables(run, true, null) + $"failed={(run.HasFailed ? 1 : "")}\n" + Functions + """
         exec 8>>/run/etcdha/step
@@ -138,8 +143,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// The script that breaks the current lock and prints its holder. It fails if one of the holder's scripts is still running after ten
-    /// seconds.
+    /// The script that forcibly removes the host's lock and prints who held it. If the lock's holder still has a script running on the
+    /// host, this script waits up to ten seconds for that script to exit, and fails if it does not.
     /// </summary>
     public static string Break => Functions + """
         [ -e "$lock" ] || exit 0

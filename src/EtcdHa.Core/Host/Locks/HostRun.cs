@@ -3,8 +3,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// The identity and the log of one execution of a cmdlet that changes hosts. A <see cref="HostSession"/> that has no <see cref="HostRun"/>
-/// is read-only.
+/// Identifies one execution of a cmdlet that changes hosts, and holds the log of that execution. A <see cref="HostSession"/> can change its
+/// host only if it has a <see cref="HostRun"/>.
 /// </summary>
 internal sealed record HostRun(RunIdentity Identity, OperationLog Log)
 {

@@ -26,7 +26,9 @@ internal static class RunJournalReader
         return [.. runs.OrderByDescending(r => r.StartedAt)];
     }
 
-    /// <summary>Returns the cmdlet execution that holds the lock; null if the host is not locked or the lock has expired.</summary>
+    /// <summary>
+    /// Returns the journal of the EtcdHa command that holds a host's lock; null if the host is not locked or the lock has expired.
+    /// </summary>
     public static EtcdRunJournal? Holder(RemoteAnswer answer)
     {
         Dictionary<string, string> fields = Fields(answer.Values("lock"));
@@ -44,7 +46,8 @@ internal static class RunJournalReader
     }
 
     /// <summary>
-    /// Returns the journal of an earlier, interrupted command that was found on the host when its lock was acquired; null if there is none.
+    /// Returns the journal that an earlier, interrupted EtcdHa command left on a host; null if there is none. The journal is parsed from
+    /// the output of the script that acquired the host's lock.
     /// </summary>
     public static EtcdRunJournal? Earlier(RemoteAnswer answer) => Journals(answer, "earlier", null).FirstOrDefault();
 
@@ -120,7 +123,7 @@ internal static class RunJournalReader
             Steps = steps,
         };
 
-    // If a field appears more than once, the last value wins.
+    // Parses lines of the form "name|value" into a dictionary. If a name appears more than once, its last value is used.
     private static Dictionary<string, string> Fields(IEnumerable<string> lines)
     {
         var fields = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -141,7 +144,8 @@ internal static class RunJournalReader
     private static DateTimeOffset Time(long seconds)
         => DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(seconds, 0, DateTimeOffset.MaxValue.ToUnixTimeSeconds()));
 
-    // Parses a number of seconds. The result is capped far above any real timestamp, so that adding a few results cannot overflow.
+    // Parses a number of seconds; returns 0 if the text is not a number. Huge values are reduced to a quarter of long.MaxValue, so that
+    // callers can add parsed values without an overflow.
     private static long Seconds(string digits)
         => long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
             ? Math.Min(seconds, long.MaxValue / 4)

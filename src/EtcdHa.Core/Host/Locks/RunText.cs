@@ -3,11 +3,15 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Locks;
 
-/// <summary>Builds the errors and warnings about other commands that hold a host's lock or were interrupted.</summary>
+/// <summary>
+/// Builds the errors and warnings that tell the user about a host that another EtcdHa command has locked, or about an earlier command that
+/// was interrupted.
+/// </summary>
 internal static class RunText
 {
     /// <summary>
-    /// Returns the error for a script that did not start because it could not get the host's lock; null for any other result.
+    /// Checks whether a remote script refused to start because it could not get the host's lock. If so, returns the error to report.
+    /// Returns null if the lock was not a problem.
     /// </summary>
     public static EtcdHaException? Refusal(RemoteOutput output)
     {

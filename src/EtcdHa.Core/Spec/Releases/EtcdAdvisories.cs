@@ -30,8 +30,9 @@ internal static class EtcdAdvisories
         (new(3, 6, 0), new(3, 6, 5), Defragmentation + "3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
-    // The etcd versions that are open to a denial-of-service attack, because they have no time limit for TLS handshakes. These versions
-    // include kubeadm's default images. They are not in the main advisory list, because every new topology would then get a warning.
+    // The etcd versions that have no time limit for TLS handshakes, which allows a denial-of-service attack. These versions are kept
+    // separate from the other known etcd defects. kubeadm's default etcd images are affected, so every new topology would otherwise get a
+    // warning.
     private static readonly (Version From, Version Before)[] WithoutHandshakeLimit =
         [(new(3, 5, 0), new(3, 5, 33)), (new(3, 6, 0), new(3, 6, 14)), (new(3, 7, 0), new(3, 7, 1))];
 

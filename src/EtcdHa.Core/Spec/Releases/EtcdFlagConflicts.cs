@@ -23,7 +23,10 @@ internal static class EtcdFlagConflicts
         ["experimental-enable-lease-checkpoint-persist"] = "LeaseCheckpointPersist",
     };
 
-    /// <summary>Returns the first flag that is set under both names, or null if there is no conflict.</summary>
+    /// <summary>
+    /// Returns the first etcd flag that is set under both its old <c>experimental-</c> name and its new name; null if there is no such
+    /// flag.
+    /// </summary>
     public static (string Old, string New)? Find(IReadOnlyCollection<EtcdNameValue> arguments)
     {
         foreach (string old in arguments.Select(a => a.Name).Where(n => n.StartsWith(OldPrefix, StringComparison.Ordinal)))

@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Renames extra etcd arguments to the names that an etcd version expects. etcd 3.6 turned some experimental flags into feature gates and
-/// removed the <c>experimental-</c> prefix from the rest. etcd 3.7 removed the old names. An old name that still works is kept, unless the
-/// manifest also contains the new name.
+/// Renames a topology's extra etcd arguments to the flag names that its etcd version expects. etcd 3.6 replaced each <c>experimental-</c>
+/// flag with either a feature gate or a flag without that prefix. etcd 3.7 no longer accepts the old names. An argument keeps its old name
+/// if the etcd version still accepts that name and the manifest does not also contain the new name.
 /// </summary>
 internal static class EtcdFlagNaming
 {
@@ -18,9 +18,9 @@ internal static class EtcdFlagNaming
             return topology;
         }
 
-        // Renaming an experimental flag can create a feature-gates argument. That argument overrides any inherited feature-gates argument
-        // (a member inherits from the topology, and the topology from kubeadm's defaults). Pass the inherited arguments along, so that
-        // their gates are not lost.
+        // Renaming can turn an experimental flag into a feature-gates argument. A member's feature-gates argument overrides the topology's,
+        // and the topology's overrides kubeadm's default. Rename therefore also receives the arguments that would be overridden, and copies
+        // their feature gates into the new argument.
         EtcdNameValue[] beside = [.. VersionGate.DefaultArguments(topology)];
         EtcdNameValue[] all = Rename(topology.ExtraArgs, etcd, beside);
         beside = [.. all, .. beside.Where(b => all.All(a => a.Name != b.Name))];

@@ -52,7 +52,8 @@ internal static class EtcdFlags
             snapshot-catchup-entries warning-apply-duration warning-unary-request-duration watch-progress-notify-interval
             """),
 
-        // Flags that a later version removed.
+        // Flags that etcd has removed. Each row has the first known etcd version with the flags, the version that removed them, and the
+        // flag names.
         .. Rows("3.2.0", "3.4.0", "ca-file peer-ca-file"),
         .. Rows("3.2.0", "3.5.0", "debug log-output log-package-levels"),
         .. Rows("3.2.0", "3.6.0", """

@@ -50,13 +50,14 @@ internal sealed record EtcdManifestShape
     public bool SortsExtraArgs { get; init; } = true;
 
     /// <summary>
-    /// Whether the probes use the named port <c>probe-port</c>. If true, the manifest also omits <c>creationTimestamp</c>.
+    /// Whether the etcd pod's probes refer to their port by the name <c>probe-port</c> instead of by number. The kubeadm releases that use
+    /// this name also omit <c>creationTimestamp</c> from the manifest.
     /// </summary>
     public bool NamesProbePort { get; init; }
 
     /// <summary>
-    /// Returns kubeadm's default etcd arguments whose flags were renamed in etcd 3.6. The arguments have the new flag names if
-    /// <paramref name="usesCurrentFlagNames"/> is true, and the old names otherwise.
+    /// Returns the subset of kubeadm's default etcd arguments that etcd 3.6 renamed. The arguments use the etcd 3.6 flag names if
+    /// <paramref name="usesCurrentFlagNames"/> is true, and the older names otherwise.
     /// </summary>
     public IEnumerable<EtcdNameValue> RenamedArguments(bool usesCurrentFlagNames)
     {
@@ -77,7 +78,7 @@ internal sealed record EtcdManifestShape
 /// <summary>The annotation that kubeadm sets on the etcd pod.</summary>
 internal enum EtcdManifestAnnotation
 {
-    /// <summary>The pod has no annotation.</summary>
+    /// <summary>The etcd pod has no annotation.</summary>
     None,
 
     /// <summary>The pod has the annotation <c>scheduler.alpha.kubernetes.io/critical-pod</c> with an empty value.</summary>

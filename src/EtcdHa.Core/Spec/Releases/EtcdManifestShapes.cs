@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// The history of kubeadm's etcd manifest, oldest first. Each shape is named after the version that introduced it. Sources: kubeadm's
-/// phases/etcd/local.go and util/staticpod/utils.go, the kubernetes/kubernetes pull requests cited below, and manifests from real clusters
-/// of 1.14.0, 1.16, 1.17, 1.19, 1.21.0, 1.22 to 1.24, 1.29.0 and 1.30.14.
+/// The formats of the etcd manifest that kubeadm has generated over time, oldest first. Each format is named after the kubeadm version that
+/// introduced it. Sources: kubeadm's phases/etcd/local.go and util/staticpod/utils.go, the kubernetes/kubernetes pull requests cited below,
+/// and manifests from real clusters with Kubernetes 1.14.0, 1.16, 1.17, 1.19, 1.21.0, 1.22 to 1.24, 1.29.0 and 1.30.14.
 /// </summary>
 internal static class EtcdManifestShapes
 {

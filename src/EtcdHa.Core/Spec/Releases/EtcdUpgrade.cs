@@ -57,8 +57,8 @@ internal static class EtcdUpgrade
 
     /// <summary>
     /// Returns the etcd versions that a downgrade passes through, one minor version at a time, ending with the desired version. The
-    /// intermediate versions are those of the upgrade path in the opposite direction, so the members can be upgraded again from any of
-    /// them.
+    /// intermediate versions are the same ones that an upgrade would pass through, in reverse order. The members can therefore be upgraded
+    /// again from any intermediate version.
     /// </summary>
     /// <param name="newest">The newest etcd version that a member runs.</param>
     /// <param name="desired">The desired etcd version.</param>

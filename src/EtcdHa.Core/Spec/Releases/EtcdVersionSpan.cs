@@ -1,11 +1,12 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>The etcd versions that support a flag or another feature.</summary>
-/// <param name="Since">The etcd versions that added the feature, in ascending order: one patch release for each minor version that received
-/// the feature. All later minor versions have the feature.</param>
+/// <param name="Since">The etcd releases that added the feature, in ascending order. There are several releases if the feature was
+/// backported, one for each etcd minor version. Minor versions newer than the last listed release also have the feature.</param>
 /// <param name="RemovedIn">The etcd version that removed the feature, or null if the feature was not removed.</param>
 internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? RemovedIn)
 {
+    /// <summary>Parses the etcd versions that added and removed a flag or another feature.</summary>
     /// <param name="since">The etcd versions that added the feature, separated by spaces.</param>
     public static EtcdVersionSpan Of(string since, string? goneIn) =>
         new([.. since.Split(' ').Select(Version.Parse)], goneIn is null ? null : Version.Parse(goneIn));

@@ -18,8 +18,8 @@ internal static class ExternalEtcdMinimum
             return null;
         }
 
-        // Recommend the newest patch release of the required etcd minor version. The exact minimum version that kubeadm requires may have
-        // no container image, and has more known defects.
+        // Recommend the newest patch release of the etcd minor version that kubeadm requires. Do not recommend kubeadm's exact minimum
+        // version, because that release may have no container image and has more known defects.
         Version advised = KubernetesReleases.NewestEtcd(minimum.Minor)!;
         return $"kubeadm {kubeadm} requires an external etcd of version {minimum} or newer, and the topology has etcd {etcd}: kubeadm init "
             + $"will fail its preflight check ExternalEtcdVersion. To upgrade a running cluster, run Update-EtcdCluster -EtcdVersion "

@@ -21,7 +21,9 @@ internal static class KubeadmApiVersions
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string Of(EtcdTopology topology) => topology.KubeadmApiVersion ?? KubernetesReleases.Of(topology).ApiVersions[^1];
 
-    /// <summary>Rejects an API version that this kubeadm release does not support.</summary>
+    /// <summary>
+    /// Throws if the kubeadm of the given Kubernetes release does not support the given kubeadm configuration API version.
+    /// </summary>
     /// <exception cref="EtcdTopologyException"><c>KubeadmApiVersionUnknown</c>, <c>KubeadmApiVersionTooOld</c>,
     /// <c>KubeadmApiVersionTooNew</c>.</exception>
     public static void RequireSupported(string api, KubernetesRelease release)
@@ -52,7 +54,8 @@ internal static class KubeadmApiVersions
     }
 
     /// <summary>
-    /// Checks that kubeadm supports a normalized topology's API version, and that the API version has a field for every setting.
+    /// Checks that kubeadm supports the topology's kubeadm configuration API version, and that this API version has a field for every
+    /// setting in the topology. The topology must already be normalized.
     /// </summary>
     internal static void Check(EtcdTopology topology, KubernetesRelease release)
     {

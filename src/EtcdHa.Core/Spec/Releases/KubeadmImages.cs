@@ -14,7 +14,10 @@ internal static class KubeadmImages
     /// </summary>
     private const int CoreDnsInFolderFrom = 21;
 
-    /// <summary>The first Kubernetes minor version whose kubeadm lists the etcd image last. Earlier versions list CoreDNS last.</summary>
+    /// <summary>
+    /// The first Kubernetes minor version in which <c>kubeadm config images list</c> prints the etcd image last. Earlier versions print the
+    /// CoreDNS image last.
+    /// </summary>
     private const int EtcdLastFrom = 29;
 
     /// <summary>Returns all images in kubeadm's order. The etcd image comes from the topology.</summary>
@@ -51,7 +54,8 @@ internal static class KubeadmImages
 
     public static bool IsEtcd(EtcdImageReference image) => image.Repository.EndsWith("/etcd", StringComparison.Ordinal);
 
-    /// <param name="imageRepository">The cluster's image repository, or null for kubeadm's default.</param>
+    /// <summary>Returns the repository and tag of the topology's etcd image.</summary>
+    /// <param name="imageRepository">The image repository to use if the topology sets none, or null for kubeadm's default.</param>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static EtcdImageReference Etcd(EtcdTopology topology, string? imageRepository = null)
     {

@@ -17,7 +17,10 @@ internal sealed record KubernetesRelease
     /// </summary>
     public bool IsCompared { get; init; } = true;
 
-    /// <summary>The etcd image tags, each with the first patch release that uses it, in ascending order starting at patch 0.</summary>
+    /// <summary>
+    /// The etcd image tags that kubeadm uses in this Kubernetes minor version. Each tag is listed with the first Kubernetes patch release
+    /// that uses it. The list is sorted by patch release, and starts at patch 0.
+    /// </summary>
     public required ImmutableArray<(int FromPatch, string Tag)> EtcdTags { get; init; }
 
     /// <summary>
@@ -40,19 +43,28 @@ internal sealed record KubernetesRelease
 
     public required string PauseTag { get; init; }
 
-    /// <summary>The CoreDNS image tags, each with the first patch release that uses it.</summary>
+    /// <summary>
+    /// The CoreDNS image tags that kubeadm uses in this Kubernetes minor version. Each tag is listed with the first Kubernetes patch
+    /// release that uses it.
+    /// </summary>
     public required ImmutableArray<(int FromPatch, string Tag)> CoreDnsTags { get; init; }
 
     /// <summary>The API versions that this kubeadm supports, oldest first.</summary>
     public required ImmutableArray<string> ApiVersions { get; init; }
 
-    /// <summary>How etcd's initial corruption check and watch progress flags are named.</summary>
+    /// <summary>
+    /// Which names this kubeadm version writes for two etcd flags that etcd 3.6 renamed: the flag for the initial corruption check, and the
+    /// flag for the watch progress interval.
+    /// </summary>
     public required EtcdFlagNames FlagNames { get; init; }
 
     /// <summary>Whether kubeadm supports <c>encryptionAlgorithm: ECDSA-P384</c> (1.34 and newer).</summary>
     public required bool SupportsEcdsaP384 { get; init; }
 
-    /// <summary>The variants of kubeadm's etcd manifest, each with the first patch release that uses it.</summary>
+    /// <summary>
+    /// The variants of the etcd manifest that kubeadm generates in this Kubernetes minor version. Each variant is listed with the first
+    /// kubeadm patch release that generates it.
+    /// </summary>
     internal ImmutableArray<(int FromPatch, EtcdManifestShape Shape)> Shapes { get; init; } = [];
 
     /// <summary>The newest known patch release of this Kubernetes minor version.</summary>
@@ -78,14 +90,14 @@ internal enum EtcdFlagNames
     Experimental,
 
     /// <summary>
-    /// kubeadm writes the flag names of etcd 3.6 if the etcd image tag is a semantic version of at least 3.6.0. Otherwise, it writes the
-    /// old names, which start with <c>experimental-</c>.
+    /// kubeadm chooses etcd's flag names by the etcd image tag. If the tag is a semantic version of 3.6.0 or later, kubeadm writes the
+    /// names that etcd 3.6 introduced. For any other tag, kubeadm writes the older names, which start with <c>experimental-</c>.
     /// </summary>
     ByImageTag,
 
     /// <summary>
-    /// kubeadm writes the flag names of etcd 3.6 for every etcd image: <c>feature-gates=InitialCorruptCheck=true</c> and
-    /// <c>watch-progress-notify-interval</c>.
+    /// kubeadm always writes the flag names that etcd 3.6 introduced, regardless of the etcd image tag. These flags are
+    /// <c>feature-gates=InitialCorruptCheck=true</c> and <c>watch-progress-notify-interval</c>.
     /// </summary>
     Current,
 }

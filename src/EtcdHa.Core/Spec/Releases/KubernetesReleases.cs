@@ -4,11 +4,13 @@ namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
 /// The table of supported Kubernetes minor versions. Related tables are <see cref="EtcdManifestShapes"/> and <see cref="EtcdFlags"/>.
-/// Sources: kubeadm's constants.go, images.go and phases/etcd/local.go of each minor version; images by patch release from minikube's
-/// constants_kubeadm_images.go (1.16 and newer) and listings of <c>kubeadm config images list</c> (1.13 to 1.15); the golden files of real
-/// kubeadm releases from 1.17 to 1.36; 1.33.13, 1.34.9 and 1.35.6 from runs of the real kubeadm; 1.37 from its constants, its release notes
-/// and a listing of 1.37.1.
 /// </summary>
+/// <remarks>
+/// The main source is kubeadm's code for each minor version: constants.go, images.go and phases/etcd/local.go. The images of each patch
+/// release come from minikube's constants_kubeadm_images.go (1.16 and newer) and from the output of <c>kubeadm config images list</c> (1.13
+/// to 1.15). Golden files from real kubeadm releases cover 1.17 to 1.36. The data for 1.33.13, 1.34.9 and 1.35.6 comes from running
+/// kubeadm. The data for 1.37 comes from its constants, its release notes and the image list of 1.37.1.
+/// </remarks>
 internal static class KubernetesReleases
 {
     /// <summary>All known Kubernetes minor versions, oldest first.</summary>
@@ -72,8 +74,9 @@ internal static class KubernetesReleases
     /// </summary>
     public static string NewestVersion { get; } = All.Last(release => release.IsCompared).Newest.ToString();
 
-    /// <param name="imageTag">The etcd image tag, if specified. With a tag, a Kubernetes minor version that is newer than all in
-    /// <see cref="All"/> is treated like the newest known version. Topology validation warns about this.</param>
+    /// <summary>Returns the known Kubernetes release for a Kubernetes version.</summary>
+    /// <param name="imageTag">The etcd image tag that the user specified, or null. If a tag is specified, an unknown newer Kubernetes minor
+    /// version is accepted and treated like the newest known one. Topology validation warns in that case.</param>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>: the Kubernetes version is not in <see cref="All"/>, so
     /// its etcd image is unknown.</exception>
     public static KubernetesRelease Find(KubernetesVersion version, string? imageTag = null) =>

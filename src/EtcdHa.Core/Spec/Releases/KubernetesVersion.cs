@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Spec.Releases;
 /// </summary>
 internal readonly partial record struct KubernetesVersion(int Major, int Minor, int Patch)
 {
-    /// <summary>Reads <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
+    /// <summary>Parses a Kubernetes version with or without a leading "v", such as <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>: the text does not have three numbers, or is a
     /// pre-release.</exception>
     public static KubernetesVersion Parse(string text) =>
@@ -18,7 +18,7 @@ internal readonly partial record struct KubernetesVersion(int Major, int Minor, 
             ? version
             : throw new EtcdTopologyException(EtcdError.KubernetesVersionInvalid, text);
 
-    /// <summary>Reads <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
+    /// <summary>Tries to parse a Kubernetes version with or without a leading "v", such as <c>1.36.3</c> or <c>v1.36.3</c>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out KubernetesVersion version)
     {
         Match match = Form().Match(text ?? "");

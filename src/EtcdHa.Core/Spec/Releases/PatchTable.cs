@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Looks up a value that depends on the Kubernetes patch release. A table is a list of (first patch release, value) pairs, in ascending
-/// order and starting at patch release 0.
+/// Looks up a value that depends on the patch number of a Kubernetes version. The lookup table is a list of (patch number, value) pairs,
+/// sorted by patch number and starting at 0. Each value applies from its patch number until the next entry.
 /// </summary>
 internal static class PatchTable
 {

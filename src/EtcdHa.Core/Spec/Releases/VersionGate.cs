@@ -3,17 +3,20 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Rejects a topology whose etcd image cannot run with the manifest that kubeadm writes for the topology's Kubernetes version. kubeadm
-/// itself gives no warning. etcd would exit on an unknown flag, or the kubelet would kill etcd because the probes fail. The compatibility
-/// data is in <see cref="KubernetesReleases"/> (flags, probes and API versions by release), <see cref="EtcdFlags"/>, <see cref="Probes"/>
-/// and <see cref="EtcdAdvisories"/>.
+/// Rejects a topology whose etcd image cannot run with the manifest that kubeadm writes for the topology's Kubernetes version. With such a
+/// combination, etcd would exit on an unknown flag, or the kubelet would kill etcd because the probes fail; kubeadm does not warn about
+/// either problem. The compatibility data is in <see cref="KubernetesReleases"/> (flags, probes and API versions by release),
+/// <see cref="EtcdFlags"/>, <see cref="Probes"/> and <see cref="EtcdAdvisories"/>.
 /// </summary>
 internal static class VersionGate
 {
-    /// <summary>The etcd versions that accept both the old and the new names of the renamed flags.</summary>
+    /// <summary>The etcd versions that accept both the old and the new name of each flag that etcd 3.6 renamed.</summary>
     private static readonly EtcdVersionSpan TwoNames = EtcdVersionSpan.Of("3.6.0", "3.7.0");
 
-    /// <summary>The features that the manifest's probes require from the etcd image.</summary>
+    /// <summary>
+    /// The features that the kubelet's probes in a manifest can require from the etcd image, each with the etcd versions that have the
+    /// feature.
+    /// </summary>
     private static readonly (Func<EtcdManifestShape, bool> IsUsedBy, EtcdVersionSpan Versions, string Reason)[] Probes =
     [
         // etcd has the /livez and /readyz endpoints since 3.4.29 and 3.5.11. Sources: etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5
@@ -21,8 +24,8 @@ internal static class VersionGate
         (shape => shape.ReadinessPath is not null, EtcdVersionSpan.Of("3.4.29 3.5.11", null),
             "the manifest's probes use /livez and /readyz"),
 
-        // Before kubernetes/kubernetes#81385, kubeadm's liveness probe ran a shell command (util/staticpod EtcdProbe). Such a manifest does
-        // not work with Kubernetes' etcd 3.6 images, which have no shell.
+        // Old kubeadm versions (before kubernetes/kubernetes#81385) write a liveness probe that runs a shell command; see EtcdProbe in
+        // kubeadm's util/staticpod. That probe fails with the etcd 3.6 images of Kubernetes, which contain no shell.
         (shape => !shape.ListensForMetrics, EtcdVersionSpan.Of("3.2.0", "3.6.0"),
             "the manifest's probe needs a shell in the image"),
     ];
@@ -47,8 +50,8 @@ internal static class VersionGate
                 EtcdError.ImageTagIncompatible, tag, topology.KubernetesVersion, reason, NearestPairs(topology));
         }
 
-        // If a member has a non-default metrics port, its manifest gets --listen-metrics-urls. The etcd version must then support that
-        // flag, like any extra argument.
+        // If a member has a non-default metrics port, its manifest gets the --listen-metrics-urls flag. In that case, check that the etcd
+        // version supports this flag, in addition to the user's extra arguments.
         bool movesMetrics = topology.Members.Any(m => (m.MetricsPort ?? topology.MetricsPort) != EtcdManifestShape.KubeadmMetricsPort);
         string[] moved = movesMetrics ? [EtcdFlags.ListenMetricsUrls] : [];
         foreach (string flag in topology.ExtraArgs.Select(a => a.Name).Concat(moved).Distinct())
@@ -69,11 +72,12 @@ internal static class VersionGate
         return ShapeOf(topology).ListensForMetrics ? renamed.Prepend(EtcdFlags.ListenMetricsUrls) : renamed;
     }
 
-    /// <summary>Returns those of kubeadm's default etcd arguments whose names changed in etcd 3.6.</summary>
+    /// <summary>Returns the etcd arguments that kubeadm sets by default and that etcd 3.6 renamed.</summary>
     public static IEnumerable<EtcdNameValue> DefaultArguments(EtcdTopology topology) =>
         ShapeOf(topology).RenamedArguments(EtcdImage.UsesCurrentFlagNames(KubernetesReleases.Of(topology), EtcdImage.TagOf(topology)));
 
-    // Returns the user's extra etcd arguments, plus each of kubeadm's default arguments that no extra argument of the same name replaces.
+    // Returns the user's extra etcd arguments together with kubeadm's default etcd arguments. A default argument is omitted if the user has
+    // set an argument of the same name.
     private static List<EtcdNameValue> Effective(EtcdTopology topology) =>
         [.. topology.ExtraArgs, .. DefaultArguments(topology).Where(d => topology.ExtraArgs.All(e => e.Name != d.Name))];
 
@@ -111,12 +115,14 @@ internal static class VersionGate
     }
 
     /// <summary>
-    /// Suggests compatible pairs of Kubernetes version and etcd image: the same Kubernetes version with kubeadm's default image, and the
-    /// same image with the closest Kubernetes version.
+    /// Returns a text that suggests two compatible combinations of Kubernetes version and etcd image. The first keeps the topology's
+    /// Kubernetes version and uses kubeadm's default etcd image. The second keeps the topology's etcd image and uses the closest Kubernetes
+    /// version that works with it.
     /// </summary>
     private static string NearestPairs(EtcdTopology topology)
     {
-        // kubeadm's default etcd image is known only for the Kubernetes minor versions in KubernetesReleases.All.
+        // EtcdHa knows kubeadm's default etcd image only for the Kubernetes minor versions in KubernetesReleases.All. For any other
+        // Kubernetes version, tell the user how to look up the image tag.
         bool isKnown = KubernetesReleases.All.Any(r => r.Minor == KubernetesReleases.Of(topology).Minor);
         string tag = isKnown ? $"image tag {EtcdImage.TagOf(topology with { ImageTag = null })}"
             : "the image tag from kubeadm config images list";

@@ -4,8 +4,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Validates extra etcd arguments and environment variables. It rejects flags that a topology field controls, and paths outside the pod's
-/// volumes. kubeadm mounts the same paths regardless of the flags.
+/// Validates extra etcd arguments and environment variables. A flag is rejected if a topology field already controls it. A path is rejected
+/// if it is outside the etcd pod's volumes, because kubeadm does not mount additional paths for extra arguments.
 /// </summary>
 internal static partial class ArgumentRules
 {
@@ -128,8 +128,8 @@ internal static partial class ArgumentRules
         }
     }
 
-    // Checks whether an extra argument has the same value that kubeadm's manifest already gives the flag. Such an argument is allowed,
-    // because hand-written configurations often repeat kubeadm's values.
+    // Checks whether an extra etcd argument only repeats the value that kubeadm writes for that flag anyway. Such an argument is allowed,
+    // because hand-written kubeadm configurations often repeat these values.
     private static bool MatchesManifestDefault(EtcdNameValue argument, EtcdTopology topology)
         => ManifestDefault(argument.Name, topology) is { } value && argument.Value == value;
 

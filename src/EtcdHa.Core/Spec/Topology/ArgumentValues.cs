@@ -12,7 +12,8 @@ internal static class ArgumentValues
     private const string Election = "election-timeout";
 
     /// <summary>
-    /// Integer flags and their smallest sensible value. 0 selects etcd's default, and a negative quota disables the quota.
+    /// Maps etcd's integer flags to their smallest sensible positive value. Other values are not too small: 0 selects etcd's default, and a
+    /// negative quota-backend-bytes disables the quota.
     /// </summary>
     private static readonly Dictionary<string, long> Numbers = new(StringComparer.Ordinal)
     {
@@ -47,8 +48,8 @@ internal static class ArgumentValues
            where topology.Members.DistinctBy(m => m.ExtraValue(topology, timer)).Count() > 1
            select $"{timer} is not the same on all members. Different values can disrupt leader elections.";
 
-    // Detects a value that is not a number, which makes etcd exit, or that is too small. With a quota of a few bytes, etcd rejects every
-    // write.
+    // Checks whether an integer etcd flag has a value that is not a number or is too small. etcd exits if the value is not a number. A
+    // small value can make etcd unusable: for example, with a quota-backend-bytes of a few bytes, etcd rejects every write.
     private static bool IsInvalidNumber(EtcdNameValue argument) => Numbers.TryGetValue(argument.Name, out long least)
         && (!long.TryParse(argument.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
             || (number > 0 && number < least));
@@ -81,8 +82,9 @@ internal static class ArgumentValues
             ? number
             : null;
 
-    // etcd uses the last value of a repeated flag, but merges all feature-gates values (etcd: pkg/featuregate).
-    // Some kubeadm versions sort the values, which changes which value is last.
+    // Returns warnings for etcd flags that the topology's extra arguments set more than once. etcd uses only the last value of such a flag,
+    // except for feature-gates, whose values are merged (etcd: pkg/featuregate). Some kubeadm versions sort the values, so the last value
+    // in the manifest may not be the last value in the topology.
     private static IEnumerable<string> Repeats(EtcdTopology topology)
     {
         bool areSorted = VersionGate.ShapeOf(topology).SortsExtraArgs;

@@ -14,6 +14,7 @@ internal static class BackupScheduleRules
         => IntervalMinutes.Any(minutes => TimeSpan.FromMinutes(minutes) == schedule.Interval)
             && schedule.KeepLast is >= 1 and <= MaxKeepLast;
 
+    /// <summary>Validates the interval of a backup schedule and the number of backups to keep. A null schedule is valid.</summary>
     /// <exception cref="EtcdTopologyException"><c>BackupScheduleInvalid</c>.</exception>
     public static void Check(EtcdBackupScheduleSettings? schedule)
     {

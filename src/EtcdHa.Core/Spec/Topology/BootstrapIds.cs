@@ -6,20 +6,19 @@ namespace EtcdHa.Core.Spec.Topology;
 internal sealed record RunningIds(EtcdMember Member, string? ClusterId, string? MemberId);
 
 /// <summary>
-/// Explains why a running cluster's ID differs from the ID that the topology expects. Only cluster IDs are compared: a cluster keeps its
-/// bootstrap ID when members are added or removed, but the IDs of added members cannot be computed.
+/// Explains why a running cluster's ID differs from the ID that the topology expects. A cluster keeps its ID when members are added or
+/// removed. Member IDs are not compared, because the ID of a member that was added later cannot be computed from the topology.
 /// </summary>
 internal static class BootstrapIds
 {
-    // The largest topology for which IsBootstrappedBy searches for the original members. The search tries all 2^n subsets of n members, so
-    // it needs a limit. etcd recommends at most 7 members.
+    // IsBootstrappedBy tries every subset of the topology's members to find those that bootstrapped the cluster. There are 2^n subsets of n
+    // members, so the search runs only for a topology with at most this many members. etcd recommends at most 7 members.
     private const int MaxBootstrapMembers = 12;
 
-    /// <summary>
-    /// Explains for each member why its cluster ID does not match the topology. The text is empty if the ID matches or cannot be checked.
-    /// </summary>
-    /// <param name="topology">The topology. Nothing is compared if its token has not been generated yet.</param>
-    /// <returns>One explanation per member, in the order of the input.</returns>
+    /// <summary>Explains, for each member, why the cluster ID that the member reports is not the ID that the topology expects.</summary>
+    /// <param name="topology">The topology. No IDs are compared if its initial-cluster-token has not been generated yet.</param>
+    /// <returns>One explanation per member, in the order of the input. An explanation is empty if the cluster ID matches or cannot be
+    /// checked.</returns>
     public static IReadOnlyList<string> Explain(EtcdTopology topology, IReadOnlyList<RunningIds> answers)
     {
         string[] running = [.. answers.Select(a => a.ClusterId).OfType<string>().Distinct(StringComparer.Ordinal)];
@@ -62,14 +61,14 @@ internal static class BootstrapIds
         => Explain(topology, [.. rows.Select(row => new RunningIds(row.Member!, row.ClusterId, row.MemberId))])
             .Zip(rows, (warning, row) => row with { Warning = warning });
 
-    // Builds the warning for members that all report the same cluster ID, but not the ID that the topology expects. Either the topology has
-    // changed, or every host has data from an older cluster.
+    // Builds the warning for the case that all members report the same cluster ID, and the topology expects a different ID. There are two
+    // possible causes: the topology has changed since the cluster was bootstrapped, or every host has data from an older cluster.
     private static string UnexpectedClusterMessage(
         EtcdTopology topology, RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
-        // Do not warn about the unexpected cluster ID if the cluster was provably bootstrapped from this topology. The proof is a member
-        // whose ID was derived from the topology's unique initial-cluster-token. The cluster ID then differs only because members were
-        // removed later.
+        // Do not warn about an unexpected cluster ID if a member's ID was derived from the topology's unique initial-cluster-token. Such a
+        // member ID proves that the cluster was bootstrapped from this topology. In that case, the cluster ID is unexpected only because
+        // some of the original members have since been removed.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
         {
             return "";

@@ -10,6 +10,7 @@ internal static class ControlPlaneRules
     /// <summary>Returns the control plane hosts, or an empty list if none are listed.</summary>
     public static IReadOnlyList<EtcdSshTarget> ControlPlaneHosts(this EtcdTopology topology) => topology.ControlPlane ?? [];
 
+    /// <summary>Throws if the topology lists no control plane hosts.</summary>
     /// <exception cref="EtcdTopologyException"><c>ControlPlaneNotListed</c>.</exception>
     public static void RequireHosts(EtcdTopology topology)
     {
@@ -32,8 +33,8 @@ internal static class ControlPlaneRules
         => topology.ControlPlaneHosts().FirstOrDefault(listed => Endpoint(listed, topology) == Endpoint(target, topology));
 
     /// <summary>
-    /// Rejects a change of the certificates directory for only some hosts, because the topology records one directory for all control plane
-    /// hosts.
+    /// Throws if a command would change the certificates directory on some control plane hosts but not on all of them. The topology can
+    /// record only one certificates directory for all control plane hosts.
     /// </summary>
     /// <exception cref="EtcdTopologyException"><c>ControlPlaneDirectoryMismatch</c>.</exception>
     public static void RequireOneDirectory(EtcdTopology topology, IEnumerable<EtcdSshTarget> hosts, string directory)
@@ -47,6 +48,9 @@ internal static class ControlPlaneRules
         }
     }
 
+    /// <summary>
+    /// Validates the topology's control plane hosts. Each host must be listed only once, with a valid SSH port and connection timeout.
+    /// </summary>
     /// <exception cref="EtcdTopologyException"><c>ControlPlaneHostDuplicate</c>, <c>PortInvalid</c>, <c>TimeoutInvalid</c>.</exception>
     public static void Check(EtcdTopology topology)
     {

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Converts default values to null, so that they are omitted from a file.</summary>
+/// <summary>Converts a setting that has its default value to null, so that the setting is omitted when a file is written.</summary>
 internal static class Defaults
 {
     public static string? Unless(this string value, string defaultValue) => value == defaultValue ? null : value;

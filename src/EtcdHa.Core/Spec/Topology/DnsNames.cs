@@ -17,7 +17,9 @@ internal static partial class DnsNames
     public static bool IsWildcard(string name) =>
         name.Length <= MaxLength && name.StartsWith("*.", StringComparison.Ordinal) && IsSubdomain(name[2..]);
 
-    /// <summary>Returns the closest valid name, or null if no valid name can be derived.</summary>
+    /// <summary>
+    /// Suggests a valid DNS name that is as close as possible to the given invalid name. Returns null if no valid name can be derived.
+    /// </summary>
     public static string? Suggest(string name)
     {
         string lower = NotAllowed().Replace(name.Trim().ToLowerInvariant(), "-");

@@ -3,8 +3,8 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Compares a control plane's configured etcd endpoints with a topology's members.</summary>
 internal static class ExternalEndpoints
 {
-    /// <summary>Matches the etcd endpoints that a control plane host uses with the members of the topology.</summary>
-    /// <param name="row">A template with the values that all returned objects share.</param>
+    /// <summary>Finds the topology member behind each etcd endpoint that a control plane host is configured to use.</summary>
+    /// <param name="row">An object with the values that all results share. Each result starts as a copy of this object.</param>
     /// <param name="addresses">Maps the host part of each endpoint URL to its IP addresses, as seen from the control plane host. This lets
     /// a DNS name or 127.0.0.1 match a member's address.</param>
     /// <returns>One object per endpoint, followed by one object for each member that no endpoint refers to.</returns>

@@ -2,9 +2,11 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>The flag <c>initial-cluster-state</c> in the text of a manifest or a kubeadm configuration. etcd reads it only when it starts
-/// without data: <c>new</c> then bootstraps a cluster, and <c>existing</c> joins one. A member with data ignores the flag, so a
-/// difference between the two values is never drift.</summary>
+/// <summary>
+/// Reads and edits the flag <c>initial-cluster-state</c> in the text of a manifest or a kubeadm configuration. etcd uses this flag only
+/// when it starts without data: <c>new</c> creates a cluster, and <c>existing</c> joins one. A member that has data ignores the flag, so
+/// EtcdHa never reports the flag's value as a difference from the topology.
+/// </summary>
 internal static partial class InitialClusterState
 {
     public const string Flag = "initial-cluster-state";
@@ -12,8 +14,8 @@ internal static partial class InitialClusterState
     public const string Existing = "existing";
 
     /// <summary>
-    /// Returns a manifest or kubeadm configuration with <c>initial-cluster-state</c> set to <c>existing</c> if the topology's cluster has
-    /// been bootstrapped.
+    /// Sets <c>initial-cluster-state</c> to <c>existing</c> in the text of a manifest or kubeadm configuration, if the cluster has already
+    /// been created. Otherwise, returns the text unchanged.
     /// </summary>
     public static string For(EtcdTopology topology, string text) => topology.ClusterId is null ? text : With(text, Existing);
 
@@ -25,7 +27,9 @@ internal static partial class InitialClusterState
 
     public static bool IsNew(string text) => Value().Match(text).Value == New;
 
-    /// <summary>Checks whether two texts are equal apart from the value of <c>initial-cluster-state</c>.</summary>
+    /// <summary>
+    /// Checks whether two manifests, or two kubeadm configurations, are equal apart from the value of <c>initial-cluster-state</c>.
+    /// </summary>
     public static bool AreEquivalent(string one, string? other) => other is not null && With(one, New) == With(other, New);
 
     private static string With(string text, string value) => Value().Replace(text, value);

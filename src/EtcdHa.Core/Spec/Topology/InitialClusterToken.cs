@@ -1,11 +1,14 @@
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Generates a unique cluster token. etcd derives the member IDs from the token, and the cluster ID from the member IDs. With the default
-/// token <c>etcd-cluster</c>, a rebuild on the same addresses gets the same IDs, so a leftover data directory can join the new cluster. In
-/// a test with one stale directory and the default token, 6 of 12 rebuilds formed no cluster and 4 appeared healthy; all 3 that were
-/// inspected had the old data. With a unique token, all 8 rebuilds formed a clean two-member cluster and rejected the stale member.
+/// Generates a unique initial-cluster-token. etcd derives the member IDs from the token, and the cluster ID from the member IDs. With the
+/// default token <c>etcd-cluster</c>, a cluster that is rebuilt on the same addresses gets the same IDs as before. A member with a leftover
+/// data directory can then join the new cluster.
 /// </summary>
+/// <remarks>
+/// This was tested by rebuilding a three-member cluster in which one host kept its old data. With the default token, 6 of 12 rebuilds
+/// formed no cluster, and at least 3 served the old data. With a unique token, all 8 rebuilds rejected the member with the old data.
+/// </remarks>
 internal static class InitialClusterToken
 {
     private const int RandomBytes = 16;

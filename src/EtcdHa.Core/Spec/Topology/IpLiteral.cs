@@ -13,7 +13,8 @@ internal static class IpLiteral
     /// <summary>Parses an IP address without brackets, port or zone.</summary>
     public static bool TryParse(string text, out IPAddress address)
     {
-        // Go 1.17 and later reject leading zeros, because some programs read them as octal. So an IPv4 address has only one valid form.
+        // Accept an IPv4 address only in its canonical form, without leading zeros. Go 1.17 and later also reject leading zeros, because
+        // some programs read such numbers as octal.
         IPAddress? parsed = !text.Contains(':', StringComparison.Ordinal)
             ? ParseSloppy(text) is { } four && four.ToString() == text ? four : null
             : text.All(c => char.IsAsciiHexDigit(c) || c is ':' or '.') && IPAddress.TryParse(text, out IPAddress? six) ? six

@@ -63,8 +63,8 @@ internal static partial class KubeletFields
     }
 
     /// <summary>
-    /// Returns the KubeletConfiguration fields: those in the kubeadm HA etcd guide, in the guide's order, followed by the additional
-    /// settings.
+    /// Returns the fields of the KubeletConfiguration for an etcd host. The fields from the kubeadm HA etcd guide come first, in the same
+    /// order as in that guide. The user's own kubelet settings follow.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static JsonObject Configuration(string cgroupDriver, string runtimeEndpoint, string manifestDirectory, string? settings)
@@ -89,7 +89,8 @@ internal static partial class KubeletFields
     }
 
     /// <summary>
-    /// Returns the additional settings in a host's KubeletConfiguration as JSON, or null if there are none or the text cannot be read.
+    /// Returns, as JSON, the settings in a KubeletConfiguration that EtcdHa does not write by default. Returns null if there are no such
+    /// settings, or if the configuration cannot be parsed.
     /// </summary>
     public static string? SettingsIn(string configuration)
     {
@@ -137,8 +138,8 @@ internal static partial class KubeletFields
         }
     }
 
-    // Merges the user's kubelet settings into the KubeletConfiguration fields. A PowerShell hashtable has no fixed order, so the settings
-    // are sorted by name. The same settings then always produce the same file.
+    // Merges the user's kubelet settings into the KubeletConfiguration fields. The settings are sorted by name, because they may come from
+    // a PowerShell hashtable, which has no fixed order. Sorting ensures that the same settings always produce the same configuration file.
     private static void Merge(JsonObject given, JsonObject fields, string parent)
     {
         foreach ((string name, JsonNode? value) in given.OrderBy(f => f.Key, StringComparer.Ordinal))

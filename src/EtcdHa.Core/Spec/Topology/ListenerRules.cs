@@ -2,7 +2,7 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Validates the listen URLs that extra arguments add to a member's client and peer URLs.</summary>
+/// <summary>Validates the additional URLs on which a member listens because of the user's extra etcd arguments.</summary>
 internal static class ListenerRules
 {
     /// <summary>Validates the listen URLs in etcd's extra arguments, and checks them for conflicts with each member's ports.</summary>
@@ -33,8 +33,8 @@ internal static class ListenerRules
         }
     }
 
-    // Returns whether a MetricsPort setting gives the member a metrics port other than kubeadm's default. The topology's MetricsPort is
-    // ignored for a member that has its own listen-metrics-urls argument.
+    // Returns whether the MetricsPort setting of the member or of the topology differs from kubeadm's default metrics port. If the member
+    // has its own listen-metrics-urls argument, only the member's MetricsPort is considered.
     private static bool MovesMetrics(EtcdMember member, EtcdTopology topology)
     {
         bool hasOwn = member.ExtraArgs.Any(a => a.Name == EtcdFlags.ListenMetricsUrls);

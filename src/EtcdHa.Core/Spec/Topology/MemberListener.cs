@@ -28,7 +28,9 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
         ];
     }
 
-    /// <summary>Returns the listen URLs that extra arguments set.</summary>
+    /// <summary>
+    /// Returns the URLs that the topology's extra etcd arguments tell etcd to listen on. Each URL is paired with the name of its flag.
+    /// </summary>
     public static IEnumerable<(string Flag, string Url)> GivenUrls(EtcdTopology topology)
         => from flag in Uses.Keys
            let urls = topology.ExtraArgs.LastOrDefault(a => a.Name == flag)?.Value
@@ -37,7 +39,8 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
            select (flag, url.Trim());
 
     /// <summary>
-    /// Returns the listener for a URL, or null if etcd rejects the URL ("expected IP in URL for binding", "must not contain a path").
+    /// Returns the address and port that etcd listens on for a listen URL. Returns null if etcd would reject the URL, for example because
+    /// the URL has a path, or has a DNS name other than localhost.
     /// </summary>
     public static MemberListener? Of(string flag, string url)
         => MemberUrl.Parse(url) is { } parsed && !url.EndsWith('/') && (parsed.IsAddress || parsed.Host == "localhost")

@@ -7,7 +7,10 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Validates individual members, and checks members for conflicts with each other.</summary>
 internal static class MemberRules
 {
-    /// <summary>The CA's folder in the staging folder. It is next to the members' folders, so no member can have this name.</summary>
+    /// <summary>
+    /// The name of the CA's subfolder in the staging folder. Each member also has a subfolder there, named after the member, so no member
+    /// may be named "pki".
+    /// </summary>
     private const string PkiFolder = "pki";
 
     /// <summary>Validates a single member and returns it with canonical addresses.</summary>
@@ -96,7 +99,8 @@ internal static class MemberRules
 
     private static void CheckDnsName(EtcdMember member)
     {
-        // DnsName must be a valid lower-case DNS name, because Go compares certificate names literally. An IP address belongs in Address.
+        // A member's DnsName must be a valid lower-case DNS name, because etcd's TLS library (Go) compares the names in certificates
+        // literally. An IP address is rejected too: it belongs in the member's Address setting.
         if (member.DnsName is string name && (!DnsNames.IsSubdomain(name) || IpLiteral.TryParse(name, out _) || name == "localhost"))
         {
             throw new EtcdTopologyException(EtcdError.MemberDnsNameInvalid, member.Name, name);

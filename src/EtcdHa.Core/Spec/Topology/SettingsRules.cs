@@ -19,7 +19,9 @@ internal static partial class SettingsRules
             CanonicalPath("control plane certificates directory", topology.ControlPlaneCertificatesDirectory),
     };
 
-    /// <summary>Validates the settings of a normalized topology.</summary>
+    /// <summary>
+    /// Validates a topology's cluster-wide settings, such as versions, paths and ports. The topology must already be normalized.
+    /// </summary>
     public static void CheckSettings(EtcdTopology topology, List<string> warnings)
     {
         KubernetesRelease release = KubernetesReleases.Of(topology);
@@ -89,7 +91,8 @@ internal static partial class SettingsRules
 
     private static void CheckPaths(EtcdTopology topology)
     {
-        // The directories must not overlap: the pod mounts <certificates>/etcd, and the kubelet runs every file in the manifest folder.
+        // None of these three directories may be inside another. The etcd pod mounts the etcd subfolder of the certificates directory as
+        // its own volume, and the kubelet tries to run every file in the manifest directory.
         (string What, string Path)[] directories =
         [
             ("data directory", topology.DataDirectory),
@@ -168,7 +171,7 @@ internal static partial class SettingsRules
     /// <summary>Validates an absolute path on the hosts and removes any trailing slash.</summary>
     public static string CanonicalPath(string what, string path)
     {
-        // kubeadm rejects a relative path with "path is not absolute".
+        // Reject a relative path, as kubeadm does. kubeadm's error is "path is not absolute".
         if (path is null || !path.StartsWith('/'))
         {
             throw new EtcdTopologyException(EtcdError.PathNotAbsolute, what, path) { Subject = path };

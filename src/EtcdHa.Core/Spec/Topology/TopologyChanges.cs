@@ -7,11 +7,11 @@ namespace EtcdHa.Core.Spec.Topology;
 internal static class TopologyChanges
 {
     /// <summary>
-    /// Copies the cluster ID, the initial-cluster-token, the CA key host and one changed member from <paramref name="desired"/> into the
-    /// topology from the user's file.
+    /// Returns the user's topology, updated after a membership change. Only the changed member, the cluster ID, the initial-cluster-token
+    /// and the host of the CA key are updated.
     /// </summary>
-    /// <param name="file">The topology that the file holds.</param>
-    /// <param name="desired">The topology after the command.</param>
+    /// <param name="file">The topology as stored in the user's topology file.</param>
+    /// <param name="desired">The topology after the membership change, which supplies the new values.</param>
     /// <param name="changed">The member that was added, replaced, moved, renamed or removed.</param>
     public static EtcdTopology WithMemberOf(this EtcdTopology file, EtcdTopology desired, EtcdMember changed)
     {
@@ -32,11 +32,11 @@ internal static class TopologyChanges
     }
 
     /// <summary>
-    /// Copies the Kubernetes version, kubeadm API version and etcd image tag from <paramref name="desired"/> into the topology from the
-    /// user's file. The extra arguments are copied too, because their names depend on the etcd version.
+    /// Returns the user's topology, updated after a version change. The Kubernetes version, kubeadm API version and etcd image tag are
+    /// updated. The extra etcd arguments are updated too, because flag names depend on the etcd version.
     /// </summary>
-    /// <param name="file">The topology that the file holds.</param>
-    /// <param name="desired">The topology after the command.</param>
+    /// <param name="file">The topology as stored in the user's topology file.</param>
+    /// <param name="desired">The topology after the version change, which supplies the new values.</param>
     public static EtcdTopology WithVersionOf(this EtcdTopology file, EtcdTopology desired) => file with
     {
         KubernetesVersion = desired.KubernetesVersion,

@@ -10,8 +10,8 @@ internal static class TopologyFile
     public const string Kind = "EtcdTopology";
 
     /// <summary>
-    /// The <c>initialClusterToken</c> value for a cluster that does not set <c>--initial-cluster-token</c>. In contrast, a file without the
-    /// field requests a generated token (<see cref="EtcdTopology.IsTokenGenerated"/>).
+    /// The value of <c>initialClusterToken</c> in a topology file that makes etcd run without <c>--initial-cluster-token</c>. Omitting the
+    /// field has a different effect: EtcdHa then generates a token (<see cref="EtcdTopology.IsTokenGenerated"/>).
     /// </summary>
     public const string NoToken = "none";
 

@@ -36,7 +36,8 @@ internal sealed class TopologyFileWriter
         _yaml.Duration(0, "caCertificateValidityPeriod", topology.CaCertificateValidity.Unless(defaults.CaCertificateValidity));
         _yaml.Duration(0, "healthCheckTimeout", topology.HealthCheckTimeout.Unless(defaults.HealthCheckTimeout));
 
-        // Write "none" if the cluster sets no initial-cluster-token. Omit the field if the token will be generated later.
+        // Write "initialClusterToken: none" if the cluster uses no token. Omit the initialClusterToken field if a token will be generated
+        // later.
         _yaml.Text(0, "initialClusterToken", topology.InitialClusterToken ?? (topology.IsTokenGenerated ? null : TopologyFile.NoToken));
         _yaml.Flag(0, "initialClusterTokenGenerated", topology is { InitialClusterToken: not null, IsTokenGenerated: true } ? true : null);
         _yaml.Text(0, "clusterId", topology.ClusterId);
@@ -146,7 +147,7 @@ internal sealed class TopologyFileWriter
         _yaml.Text(column, "configFile", target?.ConfigFile);
     }
 
-    // Checks whether the short form [user@]host[:port] holds all the settings and parses back to the same target.
+    // Checks whether an SSH target can be written as the string [user@]host[:port] without losing any of its settings.
     private static bool IsPlainText(EtcdSshTarget target)
     {
         try

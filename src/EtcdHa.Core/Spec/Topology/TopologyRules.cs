@@ -109,7 +109,8 @@ internal static partial class TopologyRules
         }
     }
 
-    // etcd accepts any text as a token. These characters are allowed because they never need quoting in a file, shell or log.
+    // The pattern of a valid initial-cluster-token. etcd accepts any text, but EtcdHa allows only characters that never need quoting in a
+    // file, shell or log.
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,127}\z", RegexOptions.CultureInvariant)]
     private static partial Regex Token();
 }

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// </summary>
 internal static partial class GoDuration
 {
-    /// <summary>Go's maximum duration (about 292 years), rounded down to whole hours.</summary>
+    /// <summary>The longest duration that Go can represent (about 292 years), rounded down to whole hours.</summary>
     public static TimeSpan Max { get; } = TimeSpan.FromHours(2562047);
 
     /// <summary>Formats a duration as hours, minutes and seconds, and omits the parts that are zero.</summary>
@@ -21,7 +21,7 @@ internal static partial class GoDuration
             return "0s";
         }
 
-        // Use decimal, because negating TimeSpan.MinValue would overflow.
+        // Take the absolute value as a decimal, because the absolute value of TimeSpan.MinValue does not fit in a 64-bit integer.
         decimal ticks = Math.Abs((decimal)value.Ticks);
         decimal hours = decimal.Floor(ticks / TimeSpan.TicksPerHour);
         decimal minutes = decimal.Floor(ticks % TimeSpan.TicksPerHour / TimeSpan.TicksPerMinute);
@@ -70,7 +70,8 @@ internal static partial class GoDuration
         return true;
     }
 
-    // Go stores nanoseconds in an int64, so the smallest duration is -2^63 and the largest is 2^63 - 1.
+    // The absolute value of the most negative Go duration, in nanoseconds. Go stores a duration in an int64, which ranges from -2^63 to
+    // 2^63 - 1.
     private static UInt128 MinMagnitude => (UInt128)1 << 63;
 
     // Converts a decimal number of time units to nanoseconds. Returns null if the result is too large for a Go duration.

@@ -3,9 +3,9 @@ using System.Text;
 namespace EtcdHa.Core.Spec.Yaml;
 
 /// <summary>
-/// Writes a string byte for byte as go-yaml v2 does. The style is plain if possible, single-quoted if the string contains a YAML indicator,
-/// double-quoted if it has special characters or would parse as another type, and a literal block if it has line feeds. Lines are folded at
-/// the first space after column 80.
+/// Formats a string as a YAML scalar, byte for byte as go-yaml v2 does. A string is unquoted if possible. It is single-quoted if it
+/// contains a YAML indicator character. It is double-quoted if it has special characters or would parse as a non-string value. It is a
+/// literal block if it has line feeds. Long lines are folded at the first space after column 80.
 /// </summary>
 internal sealed class GoYamlScalar
 {
@@ -27,7 +27,7 @@ internal sealed class GoYamlScalar
         _indent = indent;
     }
 
-    /// <summary>Returns the scalar's text, without a trailing line feed.</summary>
+    /// <summary>Returns a string formatted as a YAML scalar, without a trailing line feed.</summary>
     /// <param name="column">The zero-based column of the scalar's first character.</param>
     public static string Format(string value, int column, int indent)
     {

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// </summary>
 internal sealed partial class YamlEditor
 {
-    // The fields that identify an item of a YAML list. An old item and a new item are the same item if they have the same value in one of
-    // these fields. The fields are tried in this order.
+    // The fields that identify an item of a YAML list. When a list is edited, an old item and a new item count as the same item if one of
+    // these fields has the same value in both. The fields are compared in the order listed here.
     private static readonly string[] IdentityFields = ["name", "address", "host", "value"];
 
     private readonly List<(int Start, int End, string Text)> _edits = [];
@@ -21,9 +21,9 @@ internal sealed partial class YamlEditor
 
     /// <summary>Edits YAML text so that it has the desired content, and returns the edited text.</summary>
     /// <param name="text">The YAML text to edit. Its root is a mapping.</param>
-    /// <param name="before">The current content as a tree. The text need not match this tree literally: the text may write a value
-    /// differently, and may contain default values that the tree omits.</param>
-    /// <param name="after">The desired content, as a tree that writes values in the same way as <paramref name="before"/>.</param>
+    /// <param name="before">The current content of the text, as a YAML tree. The tree may be normalized: it may spell a value differently
+    /// than the text does, and may omit default values that the text contains.</param>
+    /// <param name="after">The desired content, as a YAML tree that is normalized in the same way as <paramref name="before"/>.</param>
     /// <exception cref="YamlTreeException">The text is not YAML, or its layout cannot be edited.</exception>
     public static string Apply(string text, YamlTree before, YamlTree after)
     {
@@ -150,8 +150,8 @@ internal sealed partial class YamlEditor
         return true;
     }
 
-    // Matches the items of a YAML list before and after a change. Returns, for each item in "after", the index of the same item in
-    // "before", or -1 if the item is new. The indexes are in ascending order.
+    // Matches the items of a YAML list before a change with the items after the change. For each item in "after", the result has the index
+    // of the matching item in "before", or -1 if the item is new. Matches never reorder items, so the returned indexes ascend.
     private static int[] Match(IReadOnlyList<YamlTree> before, IReadOnlyList<YamlTree> after)
     {
         Func<YamlTree, YamlTree, bool>[] rules =
@@ -187,7 +187,8 @@ internal sealed partial class YamlEditor
         _edits.Add((position, position, previous < 0 ? text + separator : separator + text));
     }
 
-    // Removes mapping entries or list items, but not the comment lines above them, because a comment may also apply to later entries.
+    // Removes entries from a YAML mapping, or items from a YAML list. Comment lines above a removed entry are kept, because they may also
+    // describe the entries that follow.
     private void Remove(YamlTree parent, Child[] children)
     {
         foreach (int i in Enumerable.Range(0, children.Length).Where(i => children[i].IsRemoved))
@@ -216,8 +217,8 @@ internal sealed partial class YamlEditor
             return (line - (_text[..line].EndsWith("\r\n", StringComparison.Ordinal) ? 2 : 1), end);
         }
 
-        // In YAML, the first key of a list item is on the same line as the item's dash. If that key is removed, move the next key onto that
-        // line.
+        // The YAML key being removed shares its line with the dash of a list item. Move the item's next key up onto that line, so that the
+        // dash is still followed by a key.
         bool canMoveUp = i + 1 < children.Length && !children[i + 1].IsRemoved
             && string.IsNullOrWhiteSpace(_text[end..children[i + 1].Start]);
         return (children[i].Start, canMoveUp ? children[i + 1].Start : end);
@@ -230,7 +231,8 @@ internal sealed partial class YamlEditor
         return dash.Success ? dash.Index + dash.Length - 1 : throw Uneditable(list);
     }
 
-    // Returns the end of a node without trailing whitespace, because the parser includes trailing line breaks in a block scalar.
+    // Returns the position in the text at which a YAML node ends, not counting trailing whitespace. The parser's own end position is
+    // unsuitable, because it includes the line breaks that follow a block scalar.
     private int EndOf(YamlTree node) => _text.AsSpan(0, node.End).TrimEnd().Length;
 
     private int StartOfLine(int position) => _text.AsSpan(0, position).LastIndexOf('\n') + 1;
@@ -267,7 +269,8 @@ internal sealed partial class YamlEditor
     private static string Scalar(YamlScalar scalar, bool inFlow)
         => scalar.IsPlain && !(inFlow && scalar.Value.Any(",:?[]{}".Contains)) ? scalar.Value : YamlText.Quoted(scalar.Value);
 
-    // Converts a list of names and values to a mapping. Returns null for any other list, or if a name is repeated.
+    // Converts a YAML list whose items have the fields "name" and "value" to a YAML mapping from each name to its value. Returns null if an
+    // item lacks one of these fields, or if a name is repeated.
     private static YamlMap? AsMap(YamlList list)
     {
         (YamlScalar Key, YamlTree Value)[] entries =

@@ -59,7 +59,9 @@ internal sealed class YamlLines
         }
     }
 
-    /// <summary>Writes a JSON object as a block mapping. Lists, numbers and Booleans stay JSON, which is valid YAML.</summary>
+    /// <summary>
+    /// Writes a JSON object as a YAML block mapping. Lists, numbers and Booleans are written in JSON syntax, which is also valid YAML.
+    /// </summary>
     public void Fields(int column, JsonObject fields)
     {
         foreach ((string name, JsonNode? value) in fields)

@@ -114,7 +114,7 @@ internal sealed class YamlMapReader
     public YamlMapReader? Map(string name, string what, IReadOnlyList<string> known) =>
         Find(name) is YamlTree node ? Map(node, what, known) : null;
 
-    /// <summary>Returns a reader for a nested mapping.</summary>
+    /// <summary>Returns a reader for a YAML mapping that is nested in the current one.</summary>
     public YamlMapReader Map(YamlTree node, string what, IReadOnlyList<string> known) => new(_fileName, what, node, known, _goYaml);
 
     public IReadOnlyList<YamlTree>? Items(string name) => Find(name) switch
@@ -136,7 +136,7 @@ internal sealed class YamlMapReader
     /// <summary>Reads a mapping with arbitrary keys as a JSON object, sorted by key. Returns null if the field is absent.</summary>
     public JsonObject? Json(string name) => Find(name) is YamlTree node ? Free(_fileName, node, FieldName(name)) : null;
 
-    /// <summary>Converts a mapping with arbitrary keys to a JSON object, sorted by key.</summary>
+    /// <summary>Converts a YAML mapping with arbitrary keys to a JSON object whose properties are sorted by name.</summary>
     public static JsonObject Free(string fileName, YamlTree node, string what = "the file")
     {
         var map = new YamlMapReader(fileName, what, node, [.. (node as YamlMap)?.Entries.Select(e => e.Key.Value) ?? []]);
@@ -147,11 +147,14 @@ internal sealed class YamlMapReader
     public IEnumerable<YamlMapReader> Maps(string name, string what, IReadOnlyList<string> known) =>
         (Items(name) ?? []).Select(node => Map(node, what, known));
 
-    /// <summary>Creates an error for a node. The node's position is the first argument of the message.</summary>
+    /// <summary>
+    /// Creates an error that points to a node in the YAML file. The file name, line and column of the node fill the first placeholder of
+    /// the error message.
+    /// </summary>
     public EtcdTopologyException Error(YamlTree node, EtcdError errorId, params object?[] arguments)
         => Error(null, node, errorId, arguments);
 
-    /// <summary>Creates an error for a node, with an inner exception.</summary>
+    /// <summary>Creates an error that points to a node in the YAML file and has an inner exception.</summary>
     public EtcdTopologyException Error(Exception? cause, YamlTree node, EtcdError errorId, params object?[] arguments)
         => ErrorAt(_fileName, node.Line, node.Column, cause, errorId, arguments);
 
@@ -176,7 +179,8 @@ internal sealed class YamlMapReader
     private EtcdTopologyException Invalid(string name, string value, string expected)
         => Error(Find(name)!, EtcdError.TopologyFileValueInvalid, FieldName(name), value, expected);
 
-    // Editors and terminals make file(line,column) clickable.
+    // Creates an error whose message gives the position in the format file(line,column). Editors and terminals turn that format into a
+    // clickable link.
     private static EtcdTopologyException ErrorAt(
         string fileName, int line, int column, Exception? cause, EtcdError errorId, params object?[] arguments)
         => new(cause, errorId, [string.Create(CultureInfo.InvariantCulture, $"{fileName}({line},{column})"), .. arguments])

@@ -26,7 +26,8 @@ internal static partial class YamlNumber
         return (Float().IsMatch(plain) && IsFinite(plain)) || IsPrefixedInteger(plain);
     }
 
-    // Checks for a 0x, 0o or 0b integer that fits in 64 bits, or in 63 bits if it has a sign. go-yaml also accepts a sign after 0b.
+    // Checks whether a YAML scalar is a hexadecimal (0x), octal (0o) or binary (0b) integer. The value must fit in 64 bits, or in 63 bits
+    // if it has a sign. As in the go-yaml library, the sign of a binary integer may also follow the 0b prefix.
     private static bool IsPrefixedInteger(string plain)
     {
         Match match = PrefixedInteger().Match(plain);

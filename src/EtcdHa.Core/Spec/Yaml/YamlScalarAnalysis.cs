@@ -106,7 +106,8 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
     private static partial Regex Base60();
 
     /// <summary>
-    /// Recognizes go-yaml's four timestamp layouts as <c>time.Parse</c> does, which also allows repeated spaces and a decimal comma.
+    /// Recognizes strings that go-yaml would parse as a timestamp. go-yaml passes four timestamp formats to Go's <c>time.Parse</c>. Like
+    /// that function, this class also accepts repeated spaces and a comma before fractional seconds.
     /// </summary>
     private static partial class Timestamp
     {

@@ -7,7 +7,10 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// <summary>Formats scalars in the style of hand-written files: on one line, plain if that is safe, and otherwise double-quoted.</summary>
 internal static partial class YamlText
 {
-    /// <summary>Returns the value unquoted if every YAML parser reads it as this string. Otherwise returns it double-quoted.</summary>
+    /// <summary>
+    /// Formats a string as a YAML scalar. The string is left unquoted if every YAML parser would read it back unchanged. Otherwise the
+    /// string is double-quoted.
+    /// </summary>
     public static string Scalar(string value) =>
         YamlScalarAnalysis.ResolvesToString(value) && YamlScalarAnalysis.Of(value).PlainAllowed && !NotText().IsMatch(value)
             ? value : Quoted(value);

@@ -12,10 +12,10 @@ internal abstract record YamlTree(int Line, int Column)
     /// </summary>
     private const int MaxDepth = 32;
 
-    /// <summary>The index in the text at which the node starts.</summary>
+    /// <summary>The index of this node's first character in the YAML source text.</summary>
     public int Start { get; init; }
 
-    /// <summary>The index in the text after the node's last character.</summary>
+    /// <summary>The index just after this node's last character in the YAML source text.</summary>
     public int End { get; init; }
 
     /// <summary>Whether the node is in flow style: a list in brackets or a mapping in braces.</summary>
@@ -30,8 +30,8 @@ internal abstract record YamlTree(int Line, int Column)
         Documents(text, onlyOne: true) is [YamlTree root] ? root : throw new YamlTreeException("the file is empty", 1, 1, null);
 
     /// <summary>
-    /// Parses every document in a text. Unlike <see cref="Parse"/>, this method supports anchors, aliases and merge keys, as kubeadm does.
-    /// An aliased node keeps the position of its anchor.
+    /// Parses all documents in a YAML text. Unlike <see cref="Parse"/>, this method supports anchors, aliases and merge keys, as kubeadm
+    /// does. The node for an alias has the line and column of the anchor that the alias refers to.
     /// </summary>
     /// <exception cref="YamlTreeException">The text is not valid YAML or uses unsupported YAML features.</exception>
     public static IReadOnlyList<YamlTree> ParseAll(string text) => Documents(text, onlyOne: false);
@@ -59,14 +59,16 @@ internal abstract record YamlTree(int Line, int Column)
         }
         catch (YamlException e)
         {
-            // If a line is indented with a tab, report that line. The scanner reports only the start of the enclosing mapping.
+            // YAML does not allow tabs for indentation. If a line is indented with a tab, report the error at that line. The YAML parser
+            // would point only to the start of the enclosing mapping.
             int tab = Array.FindIndex(text.Split('\n'), line => line.TrimStart(' ').StartsWith('\t'));
             (long line, long column) = tab < 0 ? (e.Start.Line, e.Start.Column) : (tab + 1, 1);
             throw new YamlTreeException(e.Message, (int)line, (int)column, e);
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or IndexOutOfRangeException)
         {
-            // YamlDotNet 18's scanner throws these exceptions for some malformed texts. Report the last position that it parsed.
+            // The YamlDotNet 18 library throws these general exceptions for some malformed YAML. Report a syntax error at the last position
+            // that the library parsed.
             Mark place = parser.Current?.End ?? Mark.Empty;
             throw new YamlTreeException(
                 "the text cannot be parsed after this position", (int)Math.Max(1, place.Line), (int)Math.Max(1, place.Column), e);
@@ -142,8 +144,8 @@ internal abstract record YamlTree(int Line, int Column)
             bool isMerge = anchors is not null && key is { Value: "<<", IsPlain: true };
             foreach ((YamlScalar Key, YamlTree Value) entry in isMerge ? Merged(value) : [(key, value)])
             {
-                // Handle duplicate keys as kubeadm's YAML parser does. If one of two equal keys comes from a YAML merge (<<), the later key
-                // wins. Otherwise keep both keys, so that the duplicate can be reported as an error.
+                // Handle duplicate keys in a YAML mapping as kubeadm does. If either duplicate comes from a YAML merge (<<), the later one
+                // replaces the earlier one. If neither comes from a merge, keep both, so that the duplicate can be reported as an error.
                 string name = entry.Key.Value;
                 if (merged.Remove(name) || isMerge)
                 {
@@ -161,15 +163,16 @@ internal abstract record YamlTree(int Line, int Column)
         return WithRange(new YamlMap(entries, line, column), start, parser.Consume<MappingEnd>(), entries.LastOrDefault().Value);
     }
 
-    // Records where a YAML list or mapping starts and ends in the text. For a node in block style, use the end of its last child. The end
-    // that the parser reports would wrongly include any comments that follow the node.
+    // Records where a YAML list or mapping starts and ends in the source text. A list or mapping in block style ends where its last item
+    // ends. The parser's own end position is not used for block style, because it includes any comments after the last item.
     private static YamlTree WithRange(YamlTree node, ParsingEvent start, ParsingEvent end, YamlTree? last)
     {
         bool isFlow = start is SequenceStart { Style: SequenceStyle.Flow } or MappingStart { Style: MappingStyle.Flow };
         return node with { Start = (int)start.Start.Index, End = isFlow ? (int)end.Start.Index + 1 : last?.End ?? 0, IsFlow = isFlow };
     }
 
-    // If several mappings are merged, the first mapping takes precedence.
+    // Returns the entries that a YAML merge key (<<) adds to a mapping. If several merged mappings contain the same key, the value from the
+    // first mapping takes precedence.
     private static IEnumerable<(YamlScalar Key, YamlTree Value)> Merged(YamlTree value)
         => (value is YamlList list ? list.Items.Reverse() : [value]).SelectMany(item => item is YamlMap map ? map.Entries
             : throw new YamlTreeException("the value of a merge key must be a mapping", item.Line, item.Column, null));

@@ -1,12 +1,14 @@
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// Shell functions that identify processes by their real user ID. Any user can fake a process name or arguments, but not that ID.
+/// Shell functions that identify processes on a host by their real user ID. Any user can fake the name or the arguments of a process, but
+/// not its real user ID.
 /// </summary>
 internal static class HostProcesses
 {
     /// <summary>
-    /// Defines <c>uid PID</c>, which prints the real user ID of a process: the user who started it, even if the program then becomes root.
+    /// Defines the shell function <c>uid PID</c>, which prints the real user ID of a process. That ID identifies the user who started the
+    /// process, even if the process later gains root privileges.
     /// </summary>
     public const string UidFunction = """
         uid() {
@@ -16,11 +18,11 @@ internal static class HostProcesses
         """;
 
     /// <summary>
-    /// Defines the shell function <c>marked</c>, which prints process IDs. It selects the processes that belong to root or the login user
-    /// and have one of the markers in their arguments.
+    /// Defines the shell function <c>marked</c>. The function prints the IDs of the processes that belong to root or the SSH login user and
+    /// have one of the given words in their command line.
     /// </summary>
-    /// <param name="markers">The words to search for, made of letters, digits and hyphens. The grep pattern puts brackets around the first
-    /// character, so that grep does not match its own command line.</param>
+    /// <param name="markers">The words to search for. They may contain only letters, digits and hyphens. In the grep pattern, the first
+    /// character of each word is put in brackets, so that grep does not match its own command line.</param>
     public static string MarkedFunction(IEnumerable<string> markers) => UidFunction + $$"""
         marked() {
             user=${SUDO_UID:-$(uid self)}

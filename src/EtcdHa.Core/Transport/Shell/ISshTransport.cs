@@ -23,10 +23,10 @@ internal interface ISshTransport : IAsyncDisposable
     Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Runs a long-lived command that receives several requests on its input and answers each on its output. If another command needs the
-    /// SSH session, the transport closes this command's input.
+    /// Runs a long-lived remote command that reads requests from standard input and writes an answer to standard output for each request.
+    /// If another remote command needs the SSH session, the standard input of the long-lived command is closed to end it.
     /// </summary>
-    /// <returns>The exit status, and the output that followed the last request.</returns>
+    /// <returns>The command's exit status, and any output that the command wrote after the last request.</returns>
     Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
         => throw new NotSupportedException();
 

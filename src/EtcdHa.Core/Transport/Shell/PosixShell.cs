@@ -31,10 +31,11 @@ internal static class PosixShell
     public static string Join(params IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
     /// <summary>
-    /// Returns traps that run a command when the script exits, including on a signal. The command ignores further signals, because under
-    /// sudo each signal arrives more than once: it is sent to sudo and to the script's processes, and sudo also forwards it.
+    /// Returns shell <c>trap</c> statements that run a cleanup command when a script exits, even if a signal ends the script. Further
+    /// signals are ignored during the cleanup, because a script under sudo receives each signal more than once: directly, and forwarded by
+    /// sudo.
     /// </summary>
-    /// <returns>The trap lines. After a signal, the exit code is 128 plus the signal number.</returns>
+    /// <returns>The <c>trap</c> statements. If a signal ends the script, they set the exit code to 128 plus the signal number.</returns>
     public static string AtExit(string command)
     {
         const string deaf = "trap \"\" HUP INT PIPE TERM; ";

@@ -1,9 +1,10 @@
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// The retry policy for operations that fail because the SSH connection dropped. Use it only for idempotent operations: inspections, and
-/// file copies that stage all files before renaming any. Errors that a retry cannot fix or could make worse are never retried: a rejected
-/// host key, login or password, a sudo failure, a timeout, and scripts whose result is unknown.
+/// The policy for retrying an operation after its SSH connection drops. Use this policy only for operations that are safe to repeat:
+/// inspections, and file copies that upload all files before moving any into place. The following failures are never retried, because a
+/// retry would not help or could do harm: a rejected host key, login or password; a sudo failure; a timeout; and a script whose outcome is
+/// unknown.
 /// </summary>
 /// <param name="Delays">The delay before each retry; empty for a single attempt.</param>
 internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
@@ -34,8 +35,8 @@ internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
         }
     }
 
-    // Checks whether an SSH error means that the connection dropped, in which case the operation is retried. An unreachable host counts
-    // only while reconnecting after a drop. A host that is unreachable from the start is not retried.
+    // Checks whether an SSH error means that the connection dropped, in which case the operation is retried. A "host unreachable" error or
+    // a connect timeout counts as a drop only from the second attempt on. A host that is unreachable on the first attempt is not retried.
     private static bool IsDrop(EtcdSshException error, int number) => error.Id is EtcdError.SshConnectionLost or EtcdError.SshConnectFailed
         || (number > 1 && error.Id is EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout);
 }

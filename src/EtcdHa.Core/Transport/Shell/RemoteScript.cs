@@ -13,12 +13,15 @@ internal sealed record RemoteScript(string Step, string Text)
     /// <summary>Whether the script runs as root: directly for a root login, otherwise through sudo (<see cref="RemoteSudo"/>).</summary>
     public bool AsRoot { get; init; }
 
-    /// <summary>The data that the script reads with <c>input</c>, in order. The items may be secrets.</summary>
+    /// <summary>
+    /// The data to send to the script. Each call of the shell function <c>input</c> in the script prints the next item. The items may be
+    /// secrets.
+    /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Inputs { get; init; } = [];
 
     /// <summary>
-    /// Whether a program in the script reads <see cref="Inputs"/> directly from file descriptor 3. If true, the remote shell is not reused
-    /// after this script, because the program could also read the input that is meant for the next script.
+    /// Whether a program in the script reads the script's input data (<see cref="Inputs"/>) directly from file descriptor 3. If true, the
+    /// remote shell is not reused for another script, because the program might consume that script's input too.
     /// </summary>
     public bool ReadsInputItself { get; init; }
 
@@ -26,9 +29,9 @@ internal sealed record RemoteScript(string Step, string Text)
     public TimeSpan Timeout { get; init; } = DefaultTimeout;
 
     /// <summary>
-    /// A cleanup script that runs if the caller cancels the main script; empty for none. The cleanup script does not run after a timeout.
-    /// It is sent together with the stop signals, because a cancellation leaves time for only one round trip. It may therefore run before
-    /// the main script has exited.
+    /// A cleanup script that runs if the caller cancels the main script; empty for no cleanup. It does not run if the main script times
+    /// out. The cleanup script may start before the main script has exited: to keep cancellation fast, it is sent in the same SSH round
+    /// trip as the signals that stop the main script.
     /// </summary>
     public string OnCancelled { get; init; } = "";
 

@@ -27,9 +27,10 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     /// </summary>
     internal IReadOnlyCollection<string> OrphanedMarkers => _lost;
 
+    /// <summary>Runs a script on the host.</summary>
     /// <param name="cancellationToken">Stops the script with SIGTERM within 2 seconds. Pass no token for a script that must not be
     /// interrupted.</param>
-    /// <returns>The exit code and output. A non-zero exit code does not throw.</returns>
+    /// <returns>The script's exit code and output. A non-zero exit code does not cause an exception.</returns>
     /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
     /// <exception cref="EtcdSshException"><c>SshConnectionLost</c>: the result of the script is unknown.</exception>
     /// <exception cref="EtcdSudoException">
@@ -46,8 +47,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(script.Timeout);
 
-        // On cancellation or timeout, send the stop signal to the remote script while the SSH channel is still closing. Doing one after the
-        // other could exceed the 2 seconds within which a cmdlet must end after Ctrl+C.
+        // On cancellation or timeout, stop the remote script and close the SSH channel in parallel. A cmdlet must end within 2 seconds of
+        // Ctrl+C, and doing these two things in sequence could take longer.
         Lazy<Task> stop = new(
             () => StopAsync(markers, script.AsRoot, cancellationToken.IsCancellationRequested ? script.OnCancelled : ""));
         using CancellationTokenRegistration stopOnTimeout = timeout.Token.Register(() => _ = stop.Value);
@@ -57,7 +58,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
                 ? await TakeTurnAsync(idle, script, marker, timeout.Token)
                 : (null, await ExecuteAsync(script, script.AsRoot, marker, timeout.Token));
 
-            // Do not reuse a shell that is being stopped, because the stop signal would also kill the next script.
+            // Keep the root shell for reuse only if no stop signal is being sent to it. That signal would also kill the shell's next
+            // script.
             if (shell is { WasLate: false } && stopOnTimeout.Unregister() && !timeout.IsCancellationRequested)
             {
                 _idle.Push(shell);
@@ -90,7 +92,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     }
 
     /// <summary>
-    /// Stops the scripts that another connection left running on this host, and waits a few seconds for them to clean up.
+    /// Stops the scripts that an earlier SSH connection left running on this host. Waits a few seconds for those scripts to clean up and
+    /// exit.
     /// </summary>
     internal Task EndAsync(IEnumerable<string> markers, CancellationToken cancellationToken)
     {
@@ -102,13 +105,12 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     // the password.
     private bool SharesShells => transport.SupportsDialogue && !_sudo.SendsPassword && _lateShells < 2;
 
-    // Whether the stop signal may be sent through sudo, which is necessary for a script that runs as root. False while the sudo password is
-    // unverified, so that a wrong password is not sent a second time.
+    // Whether sudo may be used to stop a remote script that runs as root. False until sudo has accepted the password once, so that a wrong
+    // password is not sent to the host a second time.
     private bool CanStopAsRoot => !_sudo.SendsPassword || _sudo.IsVerified;
 
-    // Sends a stop signal to the scripts on the host, if the connection still works. This method waits only briefly, because a cmdlet must
-    // end within 2 seconds of Ctrl+C. Sending continues in the background, so the scripts are stopped even if sudo is slow to check the
-    // password.
+    // Sends a stop signal to the given remote scripts, if the SSH connection still works. This method waits only briefly, because a cmdlet
+    // must end within 2 seconds of Ctrl+C. If sudo takes longer to check the password, the signal is still sent in the background.
     private async Task StopAsync(string[] markers, bool asRoot, string then)
     {
         string stop = RemoteShellProtocol.StopScript(markers);

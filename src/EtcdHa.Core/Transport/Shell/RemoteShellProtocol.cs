@@ -11,7 +11,8 @@ namespace EtcdHa.Core.Transport.Shell;
 internal static class RemoteShellProtocol
 {
     /// <summary>
-    /// The exit code if the shell has no built-in printf. An external printf would show its arguments in the process list.
+    /// The exit code if the host's shell has no built-in printf. Such a shell is refused, because an external printf program would expose
+    /// its arguments in the process list.
     /// </summary>
     public const int UnsupportedShell = 121;
 
@@ -24,27 +25,28 @@ internal static class RemoteShellProtocol
     public const int NotRoot = 123;
 
     /// <summary>
-    /// The last word of the custom password prompt that EtcdHa passes to sudo. The prompt ends with a newline, so that a second prompt
-    /// (after a wrong password) can be read immediately.
+    /// The last word of the custom password prompt that EtcdHa passes to sudo. If the password is wrong, sudo prints the prompt again. The
+    /// prompt ends with a newline, so that EtcdHa can read the repeated prompt as a complete line without waiting.
     /// </summary>
     public const string Prompt = " asks";
 
-    // Reads and runs the wrapper script from the first input line. `read` consumes a pipe one byte at a time, so the later lines stay
-    // unread.
+    // The shell command that reads the first line of standard input, decodes it from base64, and runs it as a script. The shell's `read`
+    // consumes a pipe one byte at a time, so the remaining input lines stay available to that script.
     private const string ReadFrame = """'read -r frame && eval "$(printf %s "$frame" | base64 -d)"'""";
 
-    // The first command that root runs under sudo. sudo can log its standard streams (sudoers(5), log_input and log_output), which would
-    // expose private keys. This command therefore bypasses sudo's streams: it uses /proc to open the streams of the shell that called sudo,
-    // which that shell keeps open as descriptors 3, 4 and 5.
+    // The first command that runs as root under sudo. It keeps a script's input and output from passing through sudo, because sudo can log
+    // them (sudoers(5), log_input and log_output), and they may contain private keys. The shell that called sudo keeps the SSH session's
+    // stdin, stdout and stderr open as descriptors 3, 4 and 5. This command opens those descriptors directly through /proc.
     private const string Enter =
         $$"""'[ -r "/proc/$2/fd/3" ] || { echo "{{ProcInputUnavailable}}" >&2; exit 1; }; """
         + """echo "$1 began"; exec sh -c "$0" "$1" <"/proc/$2/fd/3" >"/proc/$2/fd/4" 2>"/proc/$2/fd/5" 3<&- 4>&- 5>&-'""";
 
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
 
-    // The loop that lets one root shell run several scripts. Each script runs in its own process, with the script's unique marker as an
-    // argument. Input lines that a script leaves unread are skipped, never executed. The loop exits if a script arrives incomplete. It also
-    // exits if a script arrives five seconds or more after the first one, measured on the host.
+    // The loop that lets one root shell run several scripts. Each script runs in its own process, which has the script's unique ID (marker)
+    // as an argument. Input lines that a script leaves unread are skipped, never executed. The loop exits if it receives an incomplete
+    // script. The shell is reused for only five seconds after its first script: if a script arrives later, the loop exits without running
+    // it.
     private const string Turns = PosixShell.Uptime + $$"""
         began=
         while read -r turn; do
@@ -59,10 +61,10 @@ internal static class RemoteShellProtocol
         """;
 
     /// <summary>
-    /// Returns the command line that runs a script. Only the marker differs between scripts; <see cref="StopScript"/> uses the marker to
-    /// find the process. The line uses single quotes and no backslash, newline or exclamation mark, so the login shells sh, bash, zsh, fish
-    /// and csh all parse it the same. A root login does not call sudo, so sudo need not be installed. If there is a password,
-    /// <see cref="SudoFrame"/> calls sudo.
+    /// Returns the SSH command line that runs a script sent on standard input. The command line contains the script's unique ID (marker),
+    /// so that <see cref="StopScript"/> can find the process. To work in sh, bash, zsh, fish and csh, the command line uses single quotes
+    /// and has no backslash, newline or exclamation mark. If the SSH user is root, sudo is not called and need not be installed. If sudo
+    /// needs a password, the wrapper script <see cref="SudoFrame"/> calls sudo instead of this command line.
     /// </summary>
     /// <param name="sudo">How to become root; null to run as the login user.</param>
     public static string Command(RemoteSudo? sudo, string marker)
@@ -75,11 +77,14 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>
-    /// Returns a shell script that stops the remote scripts whose command line contains one of the markers. It sends SIGTERM to their
-    /// process groups, and SIGKILL ten seconds later. A script that ignores SIGTERM gets no SIGKILL, because it is in a critical section
-    /// and exits by itself. SSH signals cannot be used instead: sshd does not deliver them to root processes under sudo or, before OpenSSH
-    /// 9.8, to a root login ("session signalling requires privilege separation").
+    /// Returns a shell script that stops other scripts on the host. Each of those scripts is identified by a unique word (marker) in its
+    /// command line. Their process groups get SIGTERM, and SIGKILL ten seconds later. A script that ignores SIGTERM gets no SIGKILL,
+    /// because it is in a critical section and exits by itself.
     /// </summary>
+    /// <remarks>
+    /// SSH's own signal requests cannot be used. sshd does not deliver them to root processes under sudo. Before OpenSSH 9.8, sshd does not
+    /// deliver them to a root login either.
+    /// </remarks>
     /// <param name="wait">Whether to wait up to three seconds for the processes to clean up and exit.</param>
     public static string StopScript(IEnumerable<string> markers, bool wait = false) => HostProcesses.MarkedFunction(markers) + $$"""
         groups() {
@@ -103,10 +108,11 @@ internal static class RemoteShellProtocol
 
         """.ReplaceLineEndings("\n");
 
+    /// <summary>Encodes a script and its inputs as base64 lines for the standard input of an SSH command.</summary>
     /// <param name="marker">A random word of letters and digits that identifies this execution of the script.</param>
     /// <param name="passwordLine">The sudo password with a trailing newline; null if no password is needed.</param>
-    /// <returns>One line each for the wrapper script (<see cref="Frame"/>), the script and every input. With a password,
-    /// <see cref="SudoFrame"/> and the password come first.</returns>
+    /// <returns>One line for the wrapper script (<see cref="Frame"/>), one for the script itself, and one per input. If there is a
+    /// password, two more lines come first: the wrapper that calls sudo (<see cref="SudoFrame"/>) and the password.</returns>
     public static byte[] Encode(RemoteScript script, string marker, byte[]? passwordLine = null)
     {
         ReadOnlyMemory<byte>[] sudo = passwordLine is null ? [] : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine];
@@ -114,9 +120,10 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>
-    /// Encodes a script as input for a <see cref="RootShell"/>. A line with the script's unique marker comes before and after the script.
+    /// Encodes a script as input for a reusable root shell (<see cref="RootShell"/>). The script is enclosed between two lines that contain
+    /// its unique ID (marker).
     /// </summary>
-    /// <param name="isFirst">Whether this is the shell's first script. If so, the shell's read loop is sent first.</param>
+    /// <param name="isFirst">Whether this is the shell's first script. If so, the loop that reads and runs scripts is sent first.</param>
     public static byte[] EncodeTurn(RemoteScript script, string marker, bool isFirst)
     {
         ReadOnlyMemory<byte>[] opening = isFirst ? [Encoding.UTF8.GetBytes(Turns)] : [];
@@ -133,8 +140,8 @@ internal static class RemoteShellProtocol
         return [Encoding.UTF8.GetBytes(Frame(marker, EncodedLength(text.Length) - 1)), text, .. script.Inputs];
     }
 
-    // A script's input data may contain private keys. Encode the data directly into one buffer, which the caller clears, so that no other
-    // copy stays in memory.
+    // Encodes each part as one base64 line. A part may contain a private key, so all lines are written directly into a single buffer. When
+    // the caller clears that buffer, no encoded copy of the key remains in memory.
     private static byte[] Lines(ReadOnlyMemory<byte>[] parts)
     {
         byte[] lines = new byte[parts.Sum(part => EncodedLength(part.Length))];
@@ -153,9 +160,11 @@ internal static class RemoteShellProtocol
     /// </summary>
     public static bool HasStarted(ReadOnlySpan<byte> stream, string marker) => stream.IndexOf(Begin(marker)) >= 0;
 
-    /// <summary>Extracts the script's own output from a stream.</summary>
-    /// <param name="content">The bytes between the start and end markers, or everything after the start marker if the end marker is
-    /// missing.</param>
+    /// <summary>
+    /// Extracts a remote script's output from the stdout or stderr of its SSH command. The script's output is enclosed between a start
+    /// marker line and an end marker line.
+    /// </summary>
+    /// <param name="content">The bytes between the two markers, or everything after the start marker if the end marker is missing.</param>
     /// <returns>The exit code that follows the end marker; null if the end marker is missing.</returns>
     public static int? Decode(ReadOnlySpan<byte> stream, string marker, out ReadOnlySpan<byte> content)
     {
@@ -182,11 +191,12 @@ internal static class RemoteShellProtocol
 
     private static byte[] Begin(string marker) => Encoding.ASCII.GetBytes($"{marker} begin\n");
 
-    // Returns the wrapper that runs a script on the host.
-    // Standard input moves to descriptor 3, so that no program in the script consumes the input lines that follow.
+    // Returns the wrapper script that reads another script from standard input and runs it on the host.
+    // The wrapper moves standard input to descriptor 3, so that programs in the script cannot consume the remaining input lines.
     // The script runs in a subshell, so `exit`, a syntax error and `set -e` end the script but not the wrapper.
-    // `read` is slow for a long script, so dd fetches the available part of the line in one system call, and `read` fetches the rest.
-    // Short scripts skip dd, because dd from old uutils reads too much if the block size is below 8 KiB.
+    // The script arrives as one line. The shell's `read` is slow for a long line, so dd first reads the bytes that have already arrived,
+    // and `read` gets the rest. dd is not used for short scripts, because dd in old uutils coreutils reads too much with a block size below
+    // 8 KiB.
     private static string Frame(string marker, int length) => $$"""
         umask 077
         LC_ALL=C; export LC_ALL
@@ -211,11 +221,11 @@ internal static class RemoteShellProtocol
         exit 0
         """.ReplaceLineEndings("\n");
 
-    // Returns the wrapper that calls sudo with a password.
-    // sudo reads the password from a separate pipe, so the password never reaches the script, even if sudo does not prompt.
-    // The pipe never reaches EOF, because pam_faillock would count EOF at a second prompt as another failed attempt.
-    // Instead, the wrapper kills sudo at a second prompt. The login user may kill sudo while sudo is prompting.
-    // sudo's messages are forwarded only if the script never started, so that they do not mix with the script's output.
+    // Returns a wrapper script that runs another script as root when sudo needs a password.
+    // sudo reads the password from a separate pipe, so the password never reaches the other script, even if sudo does not prompt.
+    // If the password is wrong, sudo prompts again. Closing the pipe at that point would make pam_faillock count a second failed login. The
+    // wrapper therefore keeps the pipe open and kills sudo, which an unprivileged user may do while sudo is prompting.
+    // sudo's own messages are forwarded only if the other script never started, so that they do not mix with that script's output.
     private static string SudoFrame(string marker) => $$"""
         umask 077
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin; export PATH

@@ -19,8 +19,8 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
     public bool SendsPassword => mode == EtcdSudoMode.Password || (mode == EtcdSudoMode.Auto && password is not null);
 
     /// <summary>
-    /// Whether sudo succeeded the last time that a script was started as root. If so, the sudo password is known to be correct, and it can
-    /// safely be sent again to stop a running script.
+    /// Whether the most recent use of sudo on this host succeeded. If so, the sudo password is known to be correct. EtcdHa can then safely
+    /// use the password again when it has to stop a script that runs as root.
     /// </summary>
     internal bool IsVerified
     {

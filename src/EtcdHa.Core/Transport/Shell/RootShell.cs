@@ -5,17 +5,18 @@ namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
 /// A root shell on a host that is reused for several scripts. Reuse saves time, because starting an SSH channel, a login shell and sudo
-/// takes longer than most scripts run. The shell exits after one idle second, or when a script is cancelled. It accepts new scripts only
-/// during its first five seconds.
+/// takes longer than running most scripts. The shell exits when it has been idle for one second, or when a script is cancelled. The shell
+/// accepts new scripts only in the first five seconds after it starts.
 /// </summary>
-/// <param name="marker">The unique word that identifies the first script. The same word identifies the shell's process on the host.</param>
+/// <param name="marker">A unique string that identifies the shell's first script. The same string identifies the shell's process on the
+/// host.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The CancellationTokenSource has no timer or wait handle to dispose of.")]
 internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string marker)
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
-    // How long a root shell is reused for further scripts. The shell on the host rejects scripts after five seconds, but it counts only
-    // whole seconds. Four seconds is therefore the safe limit.
+    // How long after its start a root shell is given further scripts. The shell on the host rejects scripts that arrive five seconds or
+    // more after its start. The shell measures that time in whole seconds and can be up to one second off, so this limit is four seconds.
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
@@ -27,12 +28,14 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     public string Marker => marker;
 
     /// <summary>
-    /// Whether this reusable root shell was closed because the output of its first script had not fully arrived after one second. This
-    /// happens with login shells that discard standard error, or that buffer output until the command exits.
+    /// Whether this root shell was closed because the output of its first script was still incomplete after a one-second wait. Output stays
+    /// incomplete if the SSH user's login shell discards standard error, or buffers all output until the SSH command exits.
     /// </summary>
     public bool WasLate { get; private set; }
 
-    /// <summary>Runs a script, like <see cref="ISshTransport.ExecuteAsync"/>. Only one caller at a time may use the shell.</summary>
+    /// <summary>
+    /// Runs a script in this root shell, like <see cref="ISshTransport.ExecuteAsync"/>. Only one caller at a time may use the shell.
+    /// </summary>
     /// <returns>Null if the shell had already ended and the script did not run. Never null for the first script.</returns>
     public async Task<SshExecResult?> RunAsync(RemoteScript script, string scriptMarker, CancellationToken cancellationToken)
     {
@@ -50,7 +53,7 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
         }
     }
 
-    /// <summary>Ends the shell. A script that is still running is allowed to finish.</summary>
+    /// <summary>Closes this root shell on the host. A script that is still running is allowed to finish.</summary>
     public void End() => _dialogue.End();
 
     private async Task<SshExecResult?> QueryAsync(int turn, byte[] lines, string scriptMarker, CancellationToken cancellationToken)

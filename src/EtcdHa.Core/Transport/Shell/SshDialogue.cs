@@ -3,7 +3,8 @@ using System.Buffers;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// The input and output of one remote command, exchanged in turns of request and response. The transport's threads move the data.
+/// Buffers the input and output of one remote command, so that a caller can repeatedly send a request and wait for its response. The
+/// threads of the SSH connection send the buffered input and deliver the output.
 /// </summary>
 internal sealed class SshDialogue
 {
@@ -44,7 +45,10 @@ internal sealed class SshDialogue
         }
     }
 
-    /// <summary>Blocks until more input is available. Returns null once the input is closed.</summary>
+    /// <summary>
+    /// Blocks until there is more data to send to the remote command's standard input, and returns that data. Returns null after the input
+    /// has been closed.
+    /// </summary>
     public ReadOnlyMemory<byte>? NextInput()
     {
         lock (_lock)

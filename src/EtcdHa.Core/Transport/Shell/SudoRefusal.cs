@@ -51,7 +51,8 @@ internal static class SudoRefusal
                 : null;
     }
 
-    // Matches the shell's messages: "sh: 1: exec: sudo: not found", "sh: line 1: exec: sudo: not found", "sudo: command not found".
+    // Checks whether a line of shell output says that sudo is not installed, such as "sh: 1: exec: sudo: not found" or "sudo: command not
+    // found".
     private static bool IsMissing(string line) =>
         line.TrimEnd().EndsWith("sudo: not found", StringComparison.Ordinal)
         || line.TrimEnd().EndsWith("sudo: command not found", StringComparison.Ordinal)

@@ -4,11 +4,11 @@ namespace EtcdHa.Commands;
 
 /// <summary>Gets the status of scheduled backups: the last backup, the next backup, and the reason for any failure.</summary>
 /// <remarks>
-/// <para>State is Ok only if every host was inspected and has no problem. Stale means that no backup is newer than two intervals. Failing
-/// means that the last run on a host failed, but a backup from the last two intervals exists. Missing means that a host has no schedule.
-/// Unknown means that a host could not be inspected.</para>
-/// <para>The Hosts property has the status of each host. On a host, systemctl status etcdha-backup shows the last run. The cmdlet changes
-/// nothing.</para>
+/// <para>The State property is Ok only if every host was inspected and has no problem. Stale means that the newest backup is more than two
+/// backup intervals old. Failing means that the last backup attempt on a host failed, but a backup from the last two intervals exists.
+/// Missing means that a host has no backup schedule. Unknown means that a host could not be inspected.</para>
+/// <para>The Hosts property has the status of each host. To see the last backup attempt on a host, run systemctl status etcdha-backup
+/// there. The cmdlet changes nothing.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
@@ -25,7 +25,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdBackupSchedule))]
 public sealed class GetEtcdBackupScheduleCommand : ClusterCommand
 {
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Checking scheduled backups";

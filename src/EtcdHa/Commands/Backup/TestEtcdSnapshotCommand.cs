@@ -94,8 +94,9 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     public PSCredential? Credential { get; set; }
 
     /// <summary>
-    /// Returns one Boolean instead of rows. It is $true if every file is verified, HashCheck is not Mismatch (with -Topology), and etcd
-    /// returned the snapshot's data (with -Boot).
+    /// Returns one Boolean instead of a result for each snapshot. The value is $true if every snapshot passes the integrity check. With
+    /// -Topology, no snapshot's hash may differ from the cluster's hash. With -Boot, the temporary etcd must also return the snapshot's
+    /// data.
     /// </summary>
     [Parameter]
     public SwitchParameter Quiet { get; set; }
@@ -197,7 +198,8 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
         }
     }
 
-    // Prefer a follower, because the leader has the highest load.
+    // Chooses the member on whose host -Boot starts the temporary etcd. Unless -Member is specified, prefers a healthy follower, because
+    // the leader has the highest load.
     private EtcdMember HostOf(ClusterView view)
     {
         IReadOnlyList<EtcdMember> members = view.Quorum.Topology.Members;

@@ -62,8 +62,8 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     private const string Back = "Back";
 
     /// <summary>
-    /// The phase of the CA rotation to run: TrustBoth, Reissue or RemoveOldCa. It must be the phase that was started last, or the next one.
-    /// By default, all remaining phases run.
+    /// Runs only one phase of the CA rotation. The phases are, in order: TrustBoth, Reissue and RemoveOldCa. You can repeat the most
+    /// recently started phase or run the phase that follows it. By default, all remaining phases run.
     /// </summary>
     [Parameter(ParameterSetName = Forward)]
     public EtcdCaRotationPhase Phase { get; set; }
@@ -77,8 +77,9 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     public SwitchParameter SkipSnapshot { get; set; }
 
     /// <summary>
-    /// Starts a new CA rotation although the hosts record an unfinished one. Use this switch, with an empty staging folder, only if the
-    /// staging folder of the unfinished rotation is lost. That rotation can then be neither finished nor undone.
+    /// Starts a new CA rotation even though the hosts show that an earlier rotation is unfinished. Use this switch only if you have lost
+    /// the staging folder of the earlier rotation, because that rotation cannot be finished or undone without the folder. Specify an empty
+    /// staging folder for the new rotation.
     /// </summary>
     [Parameter(ParameterSetName = Forward)]
     public SwitchParameter AbandonUnfinished { get; set; }
@@ -89,14 +90,14 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
 
     /// <summary>
     /// The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a
-    /// certificate that the new CA signed. With -Undo, the same applies to the old CA.
+    /// certificate that the new CA signed. With -Undo, each must instead trust the old CA and have a certificate that the old CA signed.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     public IPAddress[] KnownClient { get; set; } = [];
 
     /// <summary>
-    /// How long to wait until it is safe to restart each member, for the cluster to become healthy afterwards, and for each API server to
-    /// restart. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// The timeout for each of these waits: until a member can be restarted safely, until the cluster is healthy after that restart, and
+    /// until an API server has restarted. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

@@ -80,7 +80,8 @@ public sealed class GetEtcdCertificateCommand : SshCommand
 
     private protected override string? Effect => null;
 
-    // Require -StagingPath to exist. Otherwise, a mistyped path would be reported as a staging folder without certificates.
+    // Fail if the folder in -StagingPath does not exist. Without this check, a mistyped path would be reported as a staging folder that has
+    // no certificates.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override async Task ProcessAsync(

@@ -19,7 +19,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdCertificateAuthority))]
 public sealed class NewEtcdCertificateAuthorityCommand : MemberCommand
 {
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Effect => "Create the etcd certificate authority";

@@ -57,7 +57,9 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[]? SshTarget { get; set; }
 
-    /// <summary>The absolute path of the certificates directory on the control plane hosts. It is recorded in the topology.</summary>
+    /// <summary>
+    /// The absolute path of the certificates directory on the control plane hosts. The cmdlet saves this path in the topology.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the topology, or /etc/kubernetes/pki")]
     public string? CertificatesDirectory { get; set; }
 
@@ -85,10 +87,12 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
 
     private protected override string Activity => "Copying client files";
 
-    // Run once per cluster, not once per member, because only the client certificate of the first selected member is copied.
+    // Run the cmdlet once per cluster, not once per member. The control plane needs only one client certificate, so only the certificate of
+    // the first selected member is copied.
     private protected override bool IsPerTopology => true;
 
-    // Check the members' hosts first, because only they can show whether the CA in the staging folder is still the cluster's CA.
+    // Run the safety checks on the etcd hosts before any file is copied to the control plane. Only the etcd hosts can show whether the CA
+    // in the staging folder is still the CA that the cluster uses.
     private protected override Task ConnectAsync(ClusterWork cluster, CancellationToken cancellationToken)
         => cluster.Topology.ClusterId is null
             ? Task.CompletedTask

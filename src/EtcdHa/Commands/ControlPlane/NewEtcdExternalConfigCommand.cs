@@ -76,7 +76,7 @@ public sealed class NewEtcdExternalConfigCommand : PSCmdlet
     [Parameter, ValidateNotNullOrEmpty]
     public string KeyFile { get; set; } = ExternalConfigWriter.DefaultKeyFile;
 
-    /// <summary>Overwrites an existing file that has different content.</summary>
+    /// <summary>Overwrites the output file if it already exists with different content.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 

@@ -94,7 +94,8 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
                         session, cluster.Key, token);
                     string? kubeadm = file?.Text ?? (await session.QueryAsync(KubeadmConfigMap.Query, token))?.Text;
 
-                    // All hosts share one kubeadm configuration, so report it only once.
+                    // All control plane hosts share one kubeadm configuration, so check and report its etcd endpoints for only one of the
+                    // hosts.
                     if (kubeadm is not null && Interlocked.Exchange(ref kubeadmInspected, 1) == 0)
                     {
                         string source = file?.Source ?? KubeadmConfigMap.Name;

@@ -43,8 +43,8 @@ namespace EtcdHa.Commands;
 public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
 {
     /// <summary>
-    /// The member whose copy of the API server's client certificate is sent to the control plane hosts. Any member can be used. A control
-    /// plane host that is also a member keeps its own certificate.
+    /// The member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any
+    /// of them works. A control plane host that also runs an etcd member keeps that member's certificate.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member")]
     [ArgumentCompleter(typeof(MemberCompleter))]
@@ -56,7 +56,10 @@ public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
     [Parameter, Duration(1, 86400)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(240);
 
-    /// <summary>Also updates an API server that currently uses none of the members.</summary>
+    /// <summary>
+    /// Also updates an API server whose current etcd endpoints include none of this cluster's members. By default, such an API server is
+    /// refused, because it uses another etcd cluster.
+    /// </summary>
     [Parameter]
     public SwitchParameter AllowOtherCluster { get; set; }
 

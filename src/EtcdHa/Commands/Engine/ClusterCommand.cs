@@ -16,8 +16,8 @@ public abstract class ClusterCommand : SshCommand
 
     private protected abstract string Activity { get; }
 
-    // Always null: a cmdlet that works on whole clusters asks for one confirmation per cluster, so it needs no confirmation text per
-    // member.
+    // The text of the confirmation prompt for each member. It is always null here, because a cmdlet that works on whole clusters prompts
+    // once per cluster, not once per member.
     private protected sealed override string? Effect => null;
 
     private protected override StagingUse Staging => StagingUse.Needed;

@@ -15,7 +15,8 @@ using EtcdHa.Errors;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The state of a cmdlet's work on one cluster: the host connections and the output streams. Disposing it closes all connections.
+/// Holds what a cmdlet needs to work on one cluster: the connections to the hosts, and access to PowerShell's output streams. Disposing
+/// this object closes all connections.
 /// </summary>
 internal sealed class ClusterWork(
     EtcdTopology topology,
@@ -42,12 +43,12 @@ internal sealed class ClusterWork(
     public ClusterHosts Hosts { get; } = new(connector, member => targets.Resolve(member, topology));
 
     /// <summary>
-    /// The client for etcd's API. It tries a direct connection first and falls back to SSH. If the topology sets throughSsh, it starts with
-    /// SSH.
+    /// The client for etcd's API. The client connects to a member directly, and tunnels through SSH if the direct connection fails. If the
+    /// topology sets throughSsh, the client tries the SSH tunnel first.
     /// </summary>
     public EtcdClusterClient Etcd => _etcd ??= NewClient();
 
-    /// <summary>The context of an operation that only reads.</summary>
+    /// <summary>The context (connections, settings and log) for a read-only operation on the cluster.</summary>
     public ClusterContext Context => new(topology, stagingPath, Hosts, Etcd)
     {
         Settings = new() { ThrottleLimit = throttleLimit },
@@ -59,9 +60,9 @@ internal sealed class ClusterWork(
     /// Runs the safety checks of <see cref="ClusterGuard"/>. Afterwards, <see cref="Topology"/> contains the cluster ID if the cluster has
     /// been bootstrapped.
     /// </summary>
-    /// <param name="run">The identity of this cmdlet execution, used to record the cluster ID and remove leftover restore files; null if
-    /// nothing may be written, as with -WhatIf.</param>
-    /// <exception cref="EtcdHaException">Those of <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
+    /// <param name="run">The identity of this cmdlet execution. If an identity is given, the method also records the cluster ID and removes
+    /// files that an earlier restore left on the hosts. Pass null if nothing may be written, as with -WhatIf.</param>
+    /// <exception cref="EtcdHaException">A safety check failed. See <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {
         var guard = new ClusterGuard(topology, stagingPath, request, Hosts, NewClient, throttleLimit, TimeProvider.System);
@@ -90,7 +91,7 @@ internal sealed class ClusterWork(
     };
 
     /// <summary>
-    /// Waits for the command's work to finish. After an error or Ctrl+C, records in the hosts' journals that the command failed.
+    /// Waits for the given task. If the task fails or is cancelled with Ctrl+C, the cmdlet is marked as failed in the hosts' journals.
     /// </summary>
     public async Task FinishAsync(Task work)
     {
@@ -106,27 +107,30 @@ internal sealed class ClusterWork(
     }
 
     /// <summary>
-    /// Creates the <see cref="HostRun"/>, which holds the identity and the log of this cmdlet execution. An SSH session may change its host
-    /// only if it has a <see cref="HostRun"/>.
+    /// Creates the <see cref="HostRun"/> object, which holds the identity and the log of this cmdlet execution. An SSH session needs this
+    /// object before it may make changes on its host.
     /// </summary>
     public HostRun RunOf(RunIdentity identity) => new(identity, new OperationLog(pipeline.WriteVerbose, pipeline.WriteWarning));
 
     public PlanRequest Request(EtcdPlanSettings settings) => new(topology, members, stagingPath, settings);
 
     /// <summary>
-    /// Creates a health probe that queries the members directly or through SSH. The client certificate is supplied by the code that uses
-    /// the probe.
+    /// Creates the object that checks the members' health, either over direct connections or through SSH. The object has no client
+    /// certificate yet; the caller supplies the certificate with each check.
     /// </summary>
     public HealthProbe Probe() => new(new EtcdHealthClient(), topology.ThroughSsh ? connector : null, targets);
 
     /// <summary>Creates the context (connections, settings and log) for an operation that is allowed to change hosts.</summary>
     /// <param name="identity">Identifies this cmdlet execution in locks and journals. Its Cluster property must already be set.</param>
-    /// <param name="settings">The operation's timeouts and options. The cmdlet's -ThrottleLimit overrides the limit in these
-    /// settings.</param>
+    /// <param name="settings">The operation's timeouts and options. Their ThrottleLimit property is replaced by the value of the cmdlet's
+    /// -ThrottleLimit parameter.</param>
     public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings)
         => Context with { Run = RunOf(identity), Settings = settings with { ThrottleLimit = throttleLimit } };
 
-    /// <summary>Runs a procedure and writes its <see cref="EtcdOperation"/>, unless it was refused or not confirmed.</summary>
+    /// <summary>
+    /// Runs an operation on the cluster, and writes the resulting <see cref="EtcdOperation"/> to the pipeline. Writes no result if the
+    /// operation was refused, or if the user did not confirm it.
+    /// </summary>
     /// <exception cref="ProcedureFailedException">The procedure did not complete.</exception>
     public async Task RunAsync(ClusterContext context, Func<ClusterContext, Procedure> create, CancellationToken cancellationToken)
     {

@@ -24,8 +24,8 @@ public abstract class DisruptiveStepCommand : StepCommand
 
     private protected sealed override bool ConfirmsPlan => _confirmsPlan;
 
-    // With the default $ConfirmPreference (High), prompt only before a running etcd is stopped or restarted. The cmdlet then does not
-    // prompt when it installs a new cluster or has nothing to change.
+    // Decides when the cmdlet asks for confirmation. With the default $ConfirmPreference (High), it asks only before it stops or restarts a
+    // running etcd. It therefore does not ask when it installs a new cluster or has nothing to change.
     private protected sealed override void Begin() => _confirmsPlan = IsDryRun
         || MyInvocation.BoundParameters.ContainsKey("Confirm")
         || !LanguagePrimitives.TryConvertTo(GetVariableValue("ConfirmPreference"), out ConfirmImpact preference)

@@ -73,8 +73,8 @@ public abstract class HostCommand : SshCommand
             pipeline.WriteObject(verdict);
         }
 
-        // Runs the safety checks of ClusterGuard once per cluster, before the first connection to one of its hosts. Returns null if the
-        // checks refuse the command.
+        // Runs ClusterGuard's safety checks for one cluster, before the cmdlet starts its work on that cluster's hosts. Returns null if a
+        // check fails, which means that the cmdlet must skip the cluster.
         async Task<ClusterWork?> CheckGuardAsync(MemberWork[] works)
         {
             await using var cluster = new ClusterWork(

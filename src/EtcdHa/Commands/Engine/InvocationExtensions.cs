@@ -5,8 +5,8 @@ namespace EtcdHa.Commands;
 internal static class InvocationExtensions
 {
     /// <summary>
-    /// Creates the identity of this cmdlet execution, which journals, locks and reports show. It includes the command name and, if
-    /// specified, -AllowQuorumLoss.
+    /// Creates the <see cref="RunIdentity"/> that identifies this execution of a cmdlet in journals, host locks and reports. It includes
+    /// the cmdlet's name, followed by "-AllowQuorumLoss" if the user specified that switch.
     /// </summary>
     public static RunIdentity ToRun(this InvocationInfo invocation)
     {

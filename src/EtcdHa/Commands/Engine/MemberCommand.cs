@@ -39,8 +39,9 @@ public abstract class MemberCommand : AsyncCmdlet
     public virtual string[]? Member { get; set; }
 
     /// <summary>
-    /// The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next
-    /// to the topology file, or in the current location if there is no file.
+    /// The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder
+    /// etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current
+    /// location.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
@@ -53,7 +54,10 @@ public abstract class MemberCommand : AsyncCmdlet
         return isStaging ? folder : Path.Combine(folder, StagingName);
     }
 
-    /// <summary>The action that ShouldProcess shows for a member; null for a cmdlet that does not confirm each member.</summary>
+    /// <summary>
+    /// The description of the action that -WhatIf and -Confirm show for each member; null if the cmdlet does not confirm members
+    /// individually.
+    /// </summary>
     private protected abstract string? Effect { get; }
 
     /// <summary>How the cmdlet uses the staging folder.</summary>
@@ -62,13 +66,15 @@ public abstract class MemberCommand : AsyncCmdlet
     /// <summary>Whether the cmdlet does its work once per topology instead of once per member.</summary>
     private protected virtual bool IsPerTopology => false;
 
-    /// <summary>Whether an invalid topology causes a non-terminating error, so that the other topologies are still processed.</summary>
+    /// <summary>
+    /// Whether the cmdlet reports an invalid topology as a non-terminating error and continues with the next topology in the pipeline.
+    /// </summary>
     private protected virtual bool ContinuesOnError => false;
 
     /// <summary>The identity of this cmdlet execution, as recorded in the hosts' locks and journals.</summary>
     private protected RunIdentity ThisRun => _run!;
 
-    /// <summary>Returns the target that ShouldProcess shows for a member.</summary>
+    /// <summary>Returns the text that -WhatIf and -Confirm show as the target of the operation on a member.</summary>
     private protected virtual string TargetOf(MemberWork work) =>
         IsPerTopology ? work.StagingPath : $"{work.Member.Name} ({Path.Combine(work.StagingPath, PortableName.Of(work.Member.Name))})";
 
@@ -77,7 +83,10 @@ public abstract class MemberCommand : AsyncCmdlet
     {
     }
 
-    /// <summary>Called for each pipeline input object, so that a derived cmdlet can save the values of its own parameters.</summary>
+    /// <summary>
+    /// Called once for each pipeline input object. A derived cmdlet overrides this method to save its parameter values before the next
+    /// input object replaces them.
+    /// </summary>
     private protected virtual void Collect()
     {
     }
@@ -135,12 +144,14 @@ public abstract class MemberCommand : AsyncCmdlet
     private protected sealed override Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken)
         => _work.Count == 0 ? Task.CompletedTask : ProcessAsync(_work, pipeline, cancellationToken);
 
-    /// <summary>Processes the collected members. Runs on the thread pool.</summary>
+    /// <summary>
+    /// Does the cmdlet's work for all members that were selected by the pipeline input and the parameters. Runs on the thread pool.
+    /// </summary>
     private protected abstract Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken);
 
-    // Input objects of one cluster can hold equal copies of the topology. Map all copies to the first one, so that later code can compare
-    // topologies by reference.
+    // Returns the same topology instance for all piped objects that describe the same cluster. The piped objects may hold separate but
+    // equal copies of the topology, and later code compares topologies by reference.
     private EtcdTopology Resolve(EtcdTopology topology, string staging)
     {
         if (_known.Find(k => ReferenceEquals(k.Given, topology) && k.Staging == staging) is { } known)

@@ -7,6 +7,6 @@ namespace EtcdHa.Commands;
 /// object.</param>
 internal sealed record MemberWork(EtcdTopology Topology, EtcdMember Member, string StagingPath)
 {
-    /// <summary>Returns the member, its topology and its staging folder, combined with the host name of the SSH session.</summary>
+    /// <summary>Creates a <see cref="MemberTarget"/> for this member, using the host name of the given SSH session.</summary>
     public MemberTarget Target(HostSession session) => new(Topology, Member, session.HostName, StagingPath);
 }

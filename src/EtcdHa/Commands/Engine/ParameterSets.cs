@@ -6,10 +6,12 @@ namespace EtcdHa.Commands;
 /// </summary>
 internal static class ParameterSets
 {
-    /// <summary>The topology is the first argument: <c>Backup-EtcdCluster ./etcd.yaml ./backups</c>. This must be the default set,
-    /// which PowerShell tries first.</summary>
+    /// <summary>
+    /// The parameter set in which the topology is the first argument: <c>Backup-EtcdCluster ./etcd.yaml ./backups</c>. It must be the
+    /// cmdlet's default parameter set, so that PowerShell tries it first.
+    /// </summary>
     public const string TopologyFirst = nameof(TopologyFirst);
 
-    /// <summary>The topology comes from the pipeline: <c>$topology | Backup-EtcdCluster ./backups</c>.</summary>
+    /// <summary>The parameter set in which the topology comes from the pipeline: <c>$topology | Backup-EtcdCluster ./backups</c>.</summary>
     public const string TopologyPiped = nameof(TopologyPiped);
 }

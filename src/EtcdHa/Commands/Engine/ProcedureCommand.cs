@@ -12,8 +12,8 @@ public abstract class ProcedureCommand : ClusterCommand
     /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
     private protected virtual OperationSettings Limits => new();
 
-    /// <summary>Creates the procedure from the cmdlet's parameters.</summary>
-    /// <param name="members">The members that were chosen with -Member; all by default.</param>
+    /// <summary>Creates the <see cref="Procedure"/> object that does this cmdlet's work, based on the cmdlet's parameters.</summary>
+    /// <param name="members">The members that the user selected with -Member, or all members if -Member was not specified.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
     private protected sealed override Task RunAsync(ClusterWork cluster, CancellationToken cancellationToken)

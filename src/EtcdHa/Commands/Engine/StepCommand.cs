@@ -21,13 +21,13 @@ public abstract class StepCommand : ClusterCommand
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
     /// <summary>
-    /// Whether the cmdlet asks for one confirmation (ShouldProcess) of its whole plan. If false, the cmdlet asks for confirmation only
-    /// before it stops or restarts a running etcd.
+    /// Whether the cmdlet asks the user once (with ShouldProcess) to confirm all planned changes. If false, the cmdlet asks for
+    /// confirmation only before it stops or restarts a running etcd.
     /// </summary>
     private protected virtual bool ConfirmsPlan => true;
 
-    // Do nothing here: ConnectAsync runs the safety checks later, after the user has confirmed the changes. As a result, the cmdlet
-    // connects to no host if -WhatIf is set or a local file is missing.
+    // This override skips the cluster's safety checks, because ConnectAsync runs them later, after the user has confirmed the changes. As a
+    // result, the cmdlet connects to no host if -WhatIf is set or a required local file is missing.
     private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Runs the safety checks of <see cref="ClusterGuard"/>, which open the first connections to the hosts.</summary>
@@ -43,7 +43,7 @@ public abstract class StepCommand : ClusterCommand
             }
             catch (EtcdHaException)
             {
-                // Ignore invalid SSH settings here. The procedure reports them later and skips that host.
+                // Ignore a host's invalid SSH settings here. When the operation runs, it reports the invalid settings and skips that host.
             }
         }
 

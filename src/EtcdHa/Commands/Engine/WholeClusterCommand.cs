@@ -13,6 +13,6 @@ public abstract class WholeClusterCommand : ProcedureCommand
     [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because the cmdlet always works on the whole cluster.</summary>
     public sealed override string[]? Member { get; set; }
 }

@@ -9,18 +9,18 @@ namespace EtcdHa.Commands;
 
 /// <summary>Creates a topology from the kubeadm configuration files of a cluster's members.</summary>
 /// <remarks>
-/// <para>The cmdlet reads v1beta1, v1beta2, v1beta3 and v1beta4 files, one for each member. You do not need every file, because
-/// initial-cluster lists all members. All files must belong to the same cluster.</para>
-/// <para>An unknown, misspelled or duplicate field causes an error with its line and column. kubeadm only warns about such a field and can
-/// create certificates without the SANs. Conflicting files and settings that a topology cannot represent also cause errors. Fields and
-/// documents that do not affect etcd are ignored, with a warning.</para>
-/// <para>The files contain no SSH settings. Export the topology and add them to the topology file.</para>
+/// <para>Each member has one kubeadm configuration file, in API version v1beta1, v1beta2, v1beta3 or v1beta4. You do not need the file of
+/// every member, because initial-cluster in each file lists all members. All files must belong to the same cluster.</para>
+/// <para>An unknown, misspelled or duplicate field causes an error with its line and column. kubeadm only warns about such a field, so a
+/// misspelled SAN field results in certificates without those SANs. The cmdlet also reports an error if the files contradict each other, or
+/// if a topology cannot represent a setting. Fields and documents that do not affect etcd are ignored, with a warning.</para>
+/// <para>kubeadm configuration files contain no SSH settings. To add SSH settings, export the topology and edit the topology file.</para>
 /// <para>See about_EtcdHa_TakeOverCluster.</para>
 /// </remarks>
 /// <example>
-/// <summary>Import the files from the kubeadm guide</summary>
+/// <summary>Import the files from the kubeadm HA etcd guide</summary>
 /// <code>$topology = Import-EtcdKubeadmConfig ./etcd-staging/*/kubeadmcfg.yaml</code>
-/// <para>Reads the files that the script in the kubeadm guide wrote for each host.</para>
+/// <para>Reads the files that the script in the kubeadm HA etcd guide wrote for each host.</para>
 /// </example>
 /// <example>
 /// <summary>Convert a configuration for a newer Kubernetes version</summary>
@@ -49,8 +49,8 @@ public sealed class ImportEtcdKubeadmConfigCommand : PSCmdlet
     public string[] LiteralPath { get; set; } = [];
 
     /// <summary>
-    /// The Kubernetes version (vX.Y.Z) to use instead of the version in the files. Required if the files have no version, or only a label
-    /// such as stable.
+    /// The Kubernetes version (vX.Y.Z) to use instead of the version in the kubeadm configuration files. This parameter is required if
+    /// those files specify no version, or specify a label such as "stable" instead of a version number.
     /// </summary>
     [Parameter]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]

@@ -34,7 +34,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdMemberFiles))]
 public sealed class CopyEtcdMemberFilesCommand : DisruptiveStepCommand
 {
-    /// <summary>Replaces a different CA certificate on a host.</summary>
+    /// <summary>Overwrites a host's CA certificate if it differs from the CA certificate in the staging folder.</summary>
     [Parameter]
     public SwitchParameter ReplaceCa { get; set; }
 

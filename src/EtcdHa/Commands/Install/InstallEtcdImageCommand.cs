@@ -33,7 +33,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdHostImage))]
 public sealed class InstallEtcdImageCommand : StepCommand
 {
-    /// <summary>How long to wait for the pull. Specify a duration such as 90s or 5m, or a number of seconds.</summary>
+    /// <summary>How long to wait for a host to pull the image. Specify a duration such as 90s or 5m, or a number of seconds.</summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(600);
 

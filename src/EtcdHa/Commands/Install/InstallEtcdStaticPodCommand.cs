@@ -40,13 +40,15 @@ public sealed class InstallEtcdStaticPodCommand : DisruptiveStepCommand
     /// <summary>
     /// Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error
     /// that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its
-    /// member ID and cluster ID are the expected ones. Data that the cluster token identifies as the member's own is always used. No data
-    /// is deleted.
+    /// member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's
+    /// own, the data is always used. No data is deleted.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
 
-    /// <summary>Places the manifest without checking the member's files first.</summary>
+    /// <summary>
+    /// Installs the static pod manifest without first checking the member's files on the host, such as its certificates and keys.
+    /// </summary>
     [Parameter]
     public SwitchParameter SkipFileCheck { get; set; }
 

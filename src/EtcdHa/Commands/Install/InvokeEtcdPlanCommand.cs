@@ -61,8 +61,8 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
     public TimeSpan KubeletTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long to wait for the cluster to become healthy, at the end and before and after each restart of a running member. Specify a
-    /// duration such as 90s or 5m, or a number of seconds.
+    /// How long to wait for the cluster to become healthy. The cmdlet waits before and after each restart of a running member, and again
+    /// after the plan's last step. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
@@ -143,7 +143,7 @@ public sealed class InvokeEtcdPlanCommand : AsyncCmdlet
             await InstallProcedure.RequireQuorum(plan, Limits);
         }
 
-        // Refuse an edited plan file before the safety checks connect to any host, because the file determines which hosts are contacted.
+        // Reject a plan file that was edited, and do so before connecting to any host. An edited plan could point to the wrong hosts.
         ClusterPlanner.RequireCurrentOnWorkstation(plan, DateTimeOffset.UtcNow);
         await cluster.GuardAsync(new(ClusterOperation.Install, cluster.Members), _isWhatIf ? null : _run, cancellationToken);
         await cluster.RunAsync(

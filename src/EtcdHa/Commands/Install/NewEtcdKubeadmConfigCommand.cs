@@ -35,9 +35,9 @@ namespace EtcdHa.Commands;
 public sealed class NewEtcdKubeadmConfigCommand : MemberCommand
 {
     /// <summary>
-    /// Writes only ClusterConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug: without
-    /// InitConfiguration, kubeadm uses the name and address of the machine that it runs on, so every member's certificates name HOST0
-    /// (kubernetes/website#31287).
+    /// Writes only ClusterConfiguration and omits InitConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format
+    /// has a bug (kubernetes/website#31287): kubeadm then uses the name and address of the machine that it runs on. Every member's
+    /// certificates are therefore issued for that one machine (HOST0 in the guide).
     /// </summary>
     [Parameter]
     public SwitchParameter ClusterConfigurationOnly { get; set; }

@@ -43,8 +43,8 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
     private protected override string Activity => "Checking member files";
     private protected override string? Effect => null;
 
-    // Require that the staging folder exists. Otherwise, a mistyped path would silently skip the comparison of the hosts' files with that
-    // folder.
+    // Fail if the staging folder does not exist. Without this check, a typo in -StagingPath would go unnoticed, and the hosts' files would
+    // not be compared with their copies in the staging folder.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override async Task RunAsync(

@@ -38,9 +38,9 @@ public sealed class RestartEtcdMemberCommand : ProcedureCommand
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>
-    /// How long to wait until it is safe to restart each member, for the kubelet to start etcd, and for the cluster to become healthy. If
-    /// etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container. Specify a duration such as
-    /// 90s or 5m, or a number of seconds.
+    /// The timeout for each of three waits in a member's restart: until the restart is safe, until the kubelet has started etcd, and until
+    /// the cluster is healthy. If the kubelet delays etcd's start because of earlier crashes (crash back-off), the cmdlet restarts the
+    /// kubelet to end the delay. Restarting the kubelet stops no container. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

@@ -26,9 +26,9 @@ namespace EtcdHa.Commands;
 public sealed class StartEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>
-    /// How long to wait for a member to become healthy. A member that was stopped for a long time needs longer to catch up. If etcd is in
-    /// the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container. Specify a duration such as 90s or 5m,
-    /// or a number of seconds.
+    /// How long to wait for a member to become healthy. Specify a duration such as 90s or 5m, or a number of seconds. A member that was
+    /// stopped for a long time needs longer to catch up. If etcd is in CrashLoopBackOff, the cmdlet restarts the kubelet to end the
+    /// back-off delay. Restarting the kubelet does not stop any container.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

@@ -52,7 +52,9 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
     [Parameter, Duration(1, 86400)]
     public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(600);
 
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>
+    /// This cmdlet has no -Member parameter, because it works on the whole cluster. This override hides the inherited parameter.
+    /// </summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Adding a member";

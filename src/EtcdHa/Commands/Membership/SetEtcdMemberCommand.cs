@@ -38,8 +38,8 @@ public sealed class SetEtcdMemberCommand : MembershipCommand
     public string? NewName { get; set; }
 
     /// <summary>
-    /// Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary
-    /// problems to clear.
+    /// Restarts the member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it
+    /// accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }

@@ -57,8 +57,9 @@ public sealed class TestEtcdHostCommand : SshCommand
     public EtcdManifestGenerator Generator { get; set; } = EtcdManifestGenerator.Native;
 
     /// <summary>
-    /// Specifies how you will let Install-EtcdCluster handle etcd data that an earlier member left on a host. With MoveAside or Adopt, data
-    /// that the installation will move aside or adopt is not reported as an error.
+    /// The -StaleData value that you intend to pass to Install-EtcdCluster. That value decides what happens to etcd data that an earlier
+    /// member left on a host. With MoveAside or Adopt, this cmdlet does not report an error for data that the installation would move aside
+    /// or adopt.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
@@ -67,7 +68,10 @@ public sealed class TestEtcdHostCommand : SshCommand
     [Parameter]
     public SwitchParameter SkipDiskLatency { get; set; }
 
-    /// <summary>The maximum number of hosts to check in parallel. The hosts of one cluster are always checked together.</summary>
+    /// <summary>
+    /// The maximum number of hosts to check in parallel. All hosts of one cluster are always checked at the same time, even if their number
+    /// exceeds this limit.
+    /// </summary>
     [Parameter, ValidateRange(1, 1024)]
     public int ThrottleLimit { get; set; } = HostFanOut.DefaultThrottleLimit;
 

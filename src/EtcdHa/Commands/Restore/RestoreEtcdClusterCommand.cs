@@ -115,8 +115,8 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     private protected override ChangeRequest ChangeOf(IReadOnlyList<EtcdMember> members)
         => new(ClusterOperation.Restore, [.. members.Where(member => !LostMember.Contains(member.Name))]);
 
-    // Do not check that the staging folder's initial-cluster-token matches the topology, because the restored cluster gets a new token
-    // anyway.
+    // Skip the usual check that the staging folder and the topology have the same initial-cluster-token. A mismatch does not matter here,
+    // because a restore generates a new token.
     private protected override StagingUse Staging => StagingUse.None;
 
     private protected override void Collect()

@@ -53,7 +53,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
 
     /// <summary>
     /// The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The
-    /// default is etcd-staging next to the topology file, or in the current location if there is no file.
+    /// default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.
     /// </summary>
     [Parameter(ParameterSetName = OfStaging)]
     [Parameter(ValueFromPipelineByPropertyName = true, ParameterSetName = OfTopology)]

@@ -50,8 +50,8 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     public string Address { get; set; } = "";
 
     /// <summary>
-    /// The DNS name for the member's advertised URLs, initial-cluster and certificates. Peers, clients and the workstation must be able to
-    /// resolve it. By default, the address is used.
+    /// The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers,
+    /// clients and the workstation must be able to resolve the name. By default, the member's IP address is used instead.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), CsvCell, PSDefaultValue(Help = "the address")]
     public string? DnsName { get; set; }

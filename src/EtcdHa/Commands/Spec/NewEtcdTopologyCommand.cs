@@ -11,16 +11,16 @@ namespace EtcdHa.Commands;
 /// <summary>Creates a topology, which describes the members and settings of a cluster.</summary>
 /// <remarks>
 /// <para>The cmdlet validates names, addresses, ports, versions, SANs and validity periods. It does not connect to any host.</para>
-/// <para>By default, each new cluster gets a unique initial-cluster-token. Two clusters with the same addresses and token would have the
-/// same IDs, so a member with leftover data from the first cluster could join the second.</para>
+/// <para>By default, each new cluster gets a unique initial-cluster-token. If two clusters had the same addresses and token, they would
+/// have the same cluster ID and member IDs. A member with leftover data from the first cluster could then join the second.</para>
 /// <para>The staging folder stores the token, so a script produces the same files when you run it again. -NoInitialClusterToken omits the
-/// token, as the kubeadm guide does.</para>
+/// token, as the kubeadm HA etcd guide does.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Define a cluster of three hosts</summary>
 /// <code>$topology = New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KubernetesVersion v1.36.3 -SshUser ubuntu</code>
-/// <para>Uses the three hosts from the kubeadm guide.</para>
+/// <para>Uses the three hosts from the kubeadm HA etcd guide.</para>
 /// </example>
 /// <example>
 /// <summary>Read the members from a CSV file and use a jump host</summary>
@@ -42,8 +42,9 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     private readonly List<EtcdMember> _members = [];
 
     /// <summary>
-    /// The members, in the order of initial-cluster. Specify each as name=address, an object from New-EtcdMember, or a hashtable or CSV row
-    /// with its parameters. The first member gets the CA key, unless you use -CaKeyHost or -ExcludeCaKey.
+    /// The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an
+    /// object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private
+    /// key, unless you use -CaKeyHost or -ExcludeCaKey.
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true), ValidateNotNull]
     [MemberRows]

@@ -57,8 +57,8 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     {
         this.Attempt(StagingPath, () =>
         {
-            // Only collect the path here, and remove the files in EndProcessing. The previous cmdlet in the pipeline may still be reading
-            // the folder for its next member.
+            // Only remember the staging folder's path here. Its files are removed later, in EndProcessing, because the previous cmdlet in
+            // the pipeline may still need them to process more members.
             string path = FilePaths.New(this, StagingPath);
             if (!_folders.Exists(f => f.Path == path))
             {
@@ -77,8 +77,8 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
         {
             this.Attempt(given, () =>
             {
-                // Fail if the staging folder does not exist. Otherwise, after a wrong path, the user would think that the private keys were
-                // removed.
+                // Report an error if the staging folder does not exist. Without an error, a user who mistyped the path would believe that
+                // the private keys had been removed.
                 FilePaths.Existing(this, given, literal: true);
                 if (ShouldProcess(path, effect))
                 {

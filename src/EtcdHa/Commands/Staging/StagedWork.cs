@@ -7,10 +7,10 @@ namespace EtcdHa.Commands;
 internal static class StagedWork
 {
     /// <summary>
-    /// Enumerates the members, grouped by cluster. For each cluster, this method first makes sure that the topology has an
-    /// initial-cluster-token, and saves the topology in the staging folder.
+    /// Saves each cluster's topology in its staging folder, and returns the members cluster by cluster. Before a topology is saved, this
+    /// method makes sure that the topology has an initial-cluster-token.
     /// </summary>
-    /// <returns>The members, cluster by cluster, with the topology that has the token.</returns>
+    /// <returns>The members. Each refers to the saved topology, which includes the token.</returns>
     public static IEnumerable<MemberWork> Begin(IReadOnlyList<MemberWork> members, CancellationToken cancellationToken)
     {
         foreach (IGrouping<string, MemberWork> cluster in members.GroupBy(w => w.StagingPath))

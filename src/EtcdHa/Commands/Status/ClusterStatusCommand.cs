@@ -33,8 +33,8 @@ public abstract class ClusterStatusCommand : SshCommand
     public SwitchParameter ThroughSsh { get; set; }
 
     /// <summary>
-    /// How long to wait for a cluster to respond. Each member gets 40% of this time. Specify a duration such as 90s or 5m, or a number of
-    /// seconds.
+    /// How long to wait for the status of each cluster. The timeout for a single member is 40% of this value. Specify a duration such as
+    /// 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 3600)]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
@@ -56,8 +56,8 @@ public abstract class ClusterStatusCommand : SshCommand
         }
     }
 
-    /// <summary>Queries all clusters.</summary>
-    /// <param name="report">Called for each cluster as soon as it has responded or failed.</param>
+    /// <summary>Queries the status of the given clusters in parallel.</summary>
+    /// <param name="report">Called with each cluster's status as soon as the query of that cluster has succeeded or failed.</param>
     private protected async Task QueryAsync(
         IReadOnlyList<MemberWork> clusters, Action<EtcdClusterStatus> report, IPipeline pipeline, CancellationToken cancellationToken)
     {
@@ -67,8 +67,8 @@ public abstract class ClusterStatusCommand : SshCommand
             pipeline.Attempt(folder, () => backups.AddRange(BackupFiles.FindIn(folder)));
         }
 
-        // Use a separate SSH connection pool that closes idle connections. The pipeline's shared pool keeps connections open until the
-        // pipeline ends, and querying many clusters could open thousands.
+        // Use a separate SSH connection pool that closes idle connections. The pool that a pipeline's cmdlets share keeps every connection
+        // open until the pipeline ends. With many clusters, that could be thousands of open connections.
         using var connections = new SshConnectionPool(keepsIdle: false);
         ISshConnector ssh = connections.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
         ClusterStatusReader ReaderOf(EtcdTopology topology) => new(

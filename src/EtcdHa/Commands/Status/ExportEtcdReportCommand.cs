@@ -197,7 +197,8 @@ public sealed class ExportEtcdReportCommand : PlanCommand
         }
     }
 
-    // Returns the client certificate for the health check, or null if there is none. Without one, the report has no health check.
+    // Returns the client certificate for the report's etcd health check. Returns null if no certificate is available; the report then omits
+    // the health check.
     private EtcdClientCredentials? Credentials(ClusterWork cluster, out string? problem)
     {
         problem = null;

@@ -44,7 +44,9 @@ public sealed class FormatEtcdHealthCommand : PSCmdlet
     [Parameter(Position = 0)]
     public EtcdHealthStyle Style { get; set; } = EtcdHealthStyle.V3;
 
-    /// <summary>The output format, like the -w option of etcdctl: Simple, Json or Table. V2 supports only Simple.</summary>
+    /// <summary>
+    /// The output format, like the -w option of etcdctl: Simple, Json or Table. With -Style V2, only Simple is supported.
+    /// </summary>
     [Parameter]
     public EtcdHealthOutput Output { get; set; } = EtcdHealthOutput.Simple;
 

@@ -89,7 +89,9 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     [Parameter, Duration(1, 3600)]
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</summary>
+    /// <summary>
+    /// Connects to each member's client port through an SSH tunnel to the member's host, even if the topology does not set throughSsh.
+    /// </summary>
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }
 
@@ -110,12 +112,16 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     public string? CaPath { get; set; }
 
     /// <summary>
-    /// The path of the client certificate, in PEM format. The default is the certificate in the staging folder that -Client selects.
+    /// The path of the client certificate, in PEM format. By default, the certificate is read from the staging folder, and -Client
+    /// determines which certificate is read.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? CertificatePath { get; set; }
 
-    /// <summary>The path of the client key, in PEM format. The default is the key in the staging folder that -Client selects.</summary>
+    /// <summary>
+    /// The path of the client certificate's private key, in PEM format. By default, the key is read from the staging folder, and -Client
+    /// determines which key is read.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "from the staging folder")]
     public string? KeyPath { get; set; }
 
@@ -181,8 +187,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         { StagingPath = work.StagingPath };
     }
 
-    // Saves the cluster ID of a newly installed cluster in its topology. The health check does this because it is the last step of an
-    // installation, and no earlier step has seen the new cluster healthy.
+    // Saves the cluster ID of a newly installed cluster in its topology. Test-EtcdClusterHealth saves the ID because it is the last cmdlet
+    // of a step-by-step installation, and the first cmdlet that sees the new cluster healthy.
     private void RecordFirstBuilds(IEnumerable<EtcdEndpointHealth> rows, IPipeline pipeline)
     {
         foreach (IGrouping<(EtcdTopology?, string?), EtcdEndpointHealth> cluster in rows.GroupBy(row => (row.Topology, row.StagingPath)))
@@ -209,9 +215,9 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             ? member.SshTarget ?? new EtcdSshTarget(member.Address, From!.Port, From.UserName)
             : From;
 
-    // Adds a warning to each health result whose cluster ID differs from the ID computed from the topology. That computation needs the
-    // cluster's real initial-cluster-token. A generated token is stored in the staging folder, so without a staging folder no warnings are
-    // added for such a topology.
+    // Adds a warning to each health result whose cluster ID differs from the expected ID. The expected ID is computed from the topology and
+    // its initial-cluster-token. If EtcdHa generated that token and the cmdlet has no staging folder to read the token from, no warnings
+    // are added.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows
@@ -279,8 +285,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
         }
     }
 
-    // Checks whether the client key must be read from a host. This is the case after Import-EtcdCluster, which stores certificates but no
-    // member keys in the staging folder.
+    // Checks whether the private key of the healthcheck client certificate must be read from a member's host. This is necessary after
+    // Import-EtcdCluster, which copies the members' certificates to the staging folder but not their private keys.
     private bool IsOnHosts(MemberWork work)
     {
         var folder = new StagingFolder(work.StagingPath);

@@ -31,7 +31,7 @@ public abstract class SshCommand : MemberCommand
     [Parameter]
     public SecureString? KeyPassphrase { get; set; }
 
-    /// <summary>Whether the cmdlet must write nothing: it only reads, or -WhatIf is set.</summary>
+    /// <summary>Whether the cmdlet must not change anything. True if the cmdlet is read-only or was called with -WhatIf.</summary>
     private protected bool IsDryRun { get; private set; }
 
     /// <summary>The resolver for the SSH settings of each host.</summary>
@@ -53,14 +53,16 @@ public abstract class SshCommand : MemberCommand
         _connections?.Dispose();
     }
 
-    /// <summary>Validates the parameters before the first input object. Runs on the pipeline thread.</summary>
+    /// <summary>
+    /// Validates the cmdlet's parameters before the cmdlet receives its first pipeline input. Runs on PowerShell's pipeline thread.
+    /// </summary>
     private protected virtual void Begin()
     {
     }
 
     /// <summary>
-    /// Describes the change that the cmdlet makes to the selected members' hosts; null if it changes nothing. If this method returns a
-    /// change, <see cref="Core.Engine.ClusterGuard"/> checks it before the cmdlet starts its work.
+    /// Returns a description of the change that the cmdlet will make to the hosts of the selected members; null if the cmdlet changes
+    /// nothing. <see cref="Core.Engine.ClusterGuard"/> checks that the described change is safe before the cmdlet starts its work.
     /// </summary>
     private protected virtual ChangeRequest? ChangeOf(IReadOnlyList<EtcdMember> members) => null;
 

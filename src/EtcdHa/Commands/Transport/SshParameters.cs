@@ -10,7 +10,10 @@ namespace EtcdHa.Commands;
 /// <summary>Converts the values of the SSH parameters that several cmdlets share.</summary>
 internal static class SshParameters
 {
-    /// <summary>Returns the value of a switch, or null if it was not specified, so that the topology's setting applies.</summary>
+    /// <summary>
+    /// Returns the value of a switch parameter, or null if the user did not specify the switch. Null means that the setting from the
+    /// topology applies.
+    /// </summary>
     public static bool? Given(PSCmdlet cmdlet, SwitchParameter value, string name) =>
         cmdlet.MyInvocation.BoundParameters.ContainsKey(name) ? value.IsPresent : null;
 
@@ -33,7 +36,9 @@ internal static class SshParameters
         paths?.Select(path => path.Replace(Path.DirectorySeparatorChar, '/') is ['~', '/', ..] home ? home : FilePaths.New(cmdlet, path))
             .ToArray();
 
-    /// <summary>Returns the jump hosts, or an empty list for the single value none.</summary>
+    /// <summary>
+    /// Returns the jump hosts that the user specified. If the user specified only the word <c>none</c>, returns an empty list.
+    /// </summary>
     public static EtcdSshTarget[]? JumpHosts(EtcdSshTarget[]? hosts) =>
         hosts is [{ } only] && only.ToString().Equals("none", StringComparison.OrdinalIgnoreCase) ? [] : hosts;
 
@@ -41,7 +46,9 @@ internal static class SshParameters
     public static SshSecrets Secrets(PSCredential? credential, SecureString? sudoPassword, SecureString? keyPassphrase) =>
         new(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase);
 
-    /// <summary>Creates a connector that prompts for passphrases and logs through the pipeline.</summary>
+    /// <summary>
+    /// Creates an SSH connector that uses the cmdlet's PowerShell pipeline to prompt for key passphrases and to write log messages.
+    /// </summary>
     public static ISshConnector Connector(IPipeline pipeline, ISshConnector? hops)
     {
         var log = new SshConnectionLog(pipeline.WriteVerbose, pipeline.WriteDebug, pipeline.WriteWarning);

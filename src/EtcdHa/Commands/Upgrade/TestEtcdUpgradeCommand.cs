@@ -25,7 +25,7 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdUpgradeCheck), typeof(bool))]
 public sealed class TestEtcdUpgradeCommand : ClusterCommand
 {
-    /// <summary>The pattern of a version, or of an image tag that starts with a version.</summary>
+    /// <summary>A regular expression that matches an etcd version, such as 3.5.30, or an etcd image tag, such as 3.5.30-0.</summary>
     internal const string VersionPattern = @"^v?\d+\.\d+\.\d+([._-][\w.-]*)?$";
 
     private const string OfKubernetes = "KubernetesVersion";
@@ -39,14 +39,17 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
     public string? EtcdVersion { get; set; }
 
     /// <summary>
-    /// The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If
-    /// you also specify -EtcdVersion, this parameter selects only the manifest.
+    /// The Kubernetes version that determines the upgrade's target. The target is the etcd version and the static pod manifest that kubeadm
+    /// uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     public string? KubernetesVersion { get; set; }
 
-    /// <summary>Allows the previous etcd minor version as the target, like Update-EtcdCluster -Downgrade.</summary>
+    /// <summary>
+    /// Checks a downgrade: allows the target to be one etcd minor version older than the current version, like Update-EtcdCluster
+    /// -Downgrade.
+    /// </summary>
     [Parameter]
     public SwitchParameter Downgrade { get; set; }
 
@@ -54,7 +57,7 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
     [Parameter]
     public SwitchParameter Quiet { get; set; }
 
-    /// <summary>Not a parameter: the cmdlet works on the whole cluster.</summary>
+    /// <summary>Removes the inherited -Member parameter, because this cmdlet always checks the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Inspecting the cluster";

@@ -77,8 +77,8 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     public string? KubernetesVersion { get; set; }
 
     /// <summary>
-    /// Allows a downgrade to the previous etcd minor version. The cluster must run etcd 3.6 or later, which converts its data to the older
-    /// format first.
+    /// Allows a downgrade to the previous etcd minor version. The cluster must currently run etcd 3.6 or later. etcd converts its data to
+    /// the older format before the older version is installed.
     /// </summary>
     [Parameter(ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd)]
     public SwitchParameter Downgrade { get; set; }
@@ -91,8 +91,8 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
 
     /// <summary>
     /// Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for
-    /// example after -HoldLast or a failure. If etcd no longer reports an unfinished downgrade and the staging folder is lost, specify the
-    /// etcd version to return to with -EtcdVersion instead.
+    /// example after -HoldLast or a failure. To detect an unfinished downgrade, -Undo needs either etcd's downgrade status or the record in
+    /// the staging folder. If both are gone, use -EtcdVersion with the previous etcd version instead of -Undo.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(Undo))]
     public SwitchParameter Undo { get; set; }
@@ -111,8 +111,8 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     /// <summary>
-    /// Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary
-    /// problems to clear.
+    /// Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts
+    /// the loss of quorum, the cmdlet still waits for temporary health problems to clear.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }

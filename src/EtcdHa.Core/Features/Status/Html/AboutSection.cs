@@ -2,7 +2,7 @@ using static EtcdHa.Core.Features.Status.Html.Elements;
 
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>Explains what the report contains and omits.</summary>
+/// <summary>Writes the section of the HTML cluster report that explains which information the report contains and omits.</summary>
 internal static class AboutSection
 {
     public static Markup Write(ClusterReport report) => Section(

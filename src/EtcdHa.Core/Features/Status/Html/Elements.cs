@@ -12,12 +12,14 @@ internal static class Elements
 
     public static Markup Note(string text) => Of($"<p class=\"note\">{text}</p>\n");
 
-    /// <summary>A table. Its header is repeated on every printed page.</summary>
+    /// <summary>Returns an HTML table whose header row is repeated on every printed page.</summary>
     public static Markup Table(string kind, IEnumerable<string> heads, params Markup[] bodies) => Of(
         $"<table class=\"{kind}\">\n<thead>{HeadRow(heads)}</thead>\n{Join(bodies)}</table>\n");
 
-    /// <summary>Returns an HTML table whose title and header are repeated on every printed page. The title row has only one cell, so a
-    /// colgroup defines the column widths.</summary>
+    /// <summary>
+    /// Returns an HTML table whose title row and header row are repeated on every printed page. The column widths are set with a colgroup
+    /// element, because the first row is the title and has only one cell.
+    /// </summary>
     public static Markup NamedTable(string kind, string name, IReadOnlyCollection<string> heads, Markup body) => Of($"""
         <table class="{kind}">
         <colgroup>{Join(heads.Select(_ => new Markup("<col/>")))}</colgroup>
@@ -35,7 +37,7 @@ internal static class Elements
     public static Markup Group(int columns, Markup heading, IEnumerable<Markup> rows) => Of(
         $"<tbody>\n<tr class=\"group\"><th scope=\"rowgroup\" colspan=\"{columns}\">{heading}</th></tr>\n{Join(rows)}</tbody>\n");
 
-    /// <summary>A row whose first cell is the row header.</summary>
+    /// <summary>Returns an HTML table row whose first cell is a header cell.</summary>
     public static Markup Row(Markup name, params Markup[] cells) => Of(
         $"<tr><th scope=\"row\">{name}</th>{Join(cells.Select(c => Of($"<td>{c}</td>")))}</tr>\n");
 

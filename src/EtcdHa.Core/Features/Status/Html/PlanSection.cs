@@ -71,7 +71,7 @@ internal static class PlanSection
         return Lines(State(tone, Word(outcome)), Small(time), Small(step.Error));
     }
 
-    // Converts "AlreadyDone" to "already done".
+    // Converts a PascalCase name to lower-case words. For example, "AlreadyDone" becomes "already done".
     private static string Word(string name) => string.Concat(
         name.Select((c, i) => char.IsUpper(c) ? (i == 0 ? "" : " ") + char.ToLowerInvariant(c) : c.ToString(CultureInfo.InvariantCulture)));
 }

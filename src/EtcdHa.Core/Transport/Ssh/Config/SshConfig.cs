@@ -10,10 +10,10 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 /// <param name="HomeDirectory">The value of <c>~</c> and <c>%d</c>.</param>
 internal sealed record SshConfigQuery(string Host, string? UserName, string LocalUser, string HomeDirectory)
 {
-    /// <summary>This machine's name, for <c>%l</c>, <c>%L</c> and <c>%C</c>.</summary>
+    /// <summary>The workstation's host name. It is used to expand the ssh_config tokens <c>%l</c>, <c>%L</c> and <c>%C</c>.</summary>
     public string LocalHost { get; init; } = "";
 
-    /// <summary>The local user ID, for <c>%i</c>.</summary>
+    /// <summary>The ID of the current user on the workstation. It replaces the ssh_config token <c>%i</c>.</summary>
     public string LocalUserId { get; init; } = "";
 
     /// <summary>Looks up an environment variable for <c>${NAME}</c> in a path. Returns null if the variable is not set.</summary>
@@ -31,7 +31,8 @@ internal sealed record SshConfigValue(IReadOnlyList<string> Arguments, string Pa
 }
 
 /// <summary>
-/// The ssh_config settings of one host. The first value of a keyword wins, except that identity and certificate files accumulate.
+/// The ssh_config settings of one host. If a keyword appears more than once, only its first value is used. IdentityFile and CertificateFile
+/// are exceptions: all their values are used.
 /// </summary>
 internal sealed class SshConfig(SshConfigQuery query)
 {
@@ -40,7 +41,10 @@ internal sealed class SshConfig(SshConfigQuery query)
     /// <summary>Verbose messages about ssh_config lines that were skipped because EtcdHa does not use their keyword.</summary>
     public List<string> Notices { get; } = [];
 
-    /// <summary>The real host name in lower case: <c>HostName</c> with <c>%h</c> expanded, or else the name that was looked up.</summary>
+    /// <summary>
+    /// The host name to connect to, in lower case. This is the value of the ssh_config keyword <c>HostName</c>, with <c>%h</c> expanded.
+    /// Without that keyword, this is the host name that the user gave.
+    /// </summary>
     public string HostName => (First("HostName") is { } value ? ExpandHostName(value) : query.Host).ToLowerInvariant();
 
     /// <param name="keyword">The keyword, spelled as in ssh_config(5).</param>
@@ -50,7 +54,8 @@ internal sealed class SshConfig(SshConfigQuery query)
     public IReadOnlyList<SshConfigValue> All(string keyword) => _values.GetValueOrDefault(keyword) ?? [];
 
     /// <summary>
-    /// Whether a later ssh_config line with this keyword would take effect. For most keywords, only the first value counts.
+    /// Checks whether a further ssh_config line with this keyword would still take effect. Most keywords accept only their first value, so
+    /// the result is usually false once the keyword has a value.
     /// </summary>
     public bool AcceptsValue(SshConfigKeyword keyword) =>
         keyword.Accumulates
@@ -128,7 +133,8 @@ internal sealed class SshConfig(SshConfigQuery query)
         return filled.ToString();
     }
 
-    // If ProxyJump lists several jump hosts, ssh expands %j to the last one.
+    // Returns the value of the ssh_config token %j: the name of the last jump host in ProxyJump, or an empty string if there is no jump
+    // host.
     private string JumpHost()
         => First("ProxyJump") is { } jump && SshConfigJump.Parse(jump.Text) is [.., var last] ? last.HostName : "";
 

@@ -32,7 +32,9 @@ internal sealed class SshConfigDefaults(SshConfig config)
 
     public string? HostKeyAlias => config.First("HostKeyAlias")?.Text;
 
-    /// <summary>The connection timeout; null if it is unset, none or 0, which all select the default.</summary>
+    /// <summary>
+    /// The ConnectTimeout setting from ssh_config. Null if the setting is missing, <c>none</c> or 0; the default timeout then applies.
+    /// </summary>
     public TimeSpan? ConnectTimeout => Time("ConnectTimeout") is { } time && time > TimeSpan.Zero ? time : null;
 
     /// <summary>The interval between keep-alive messages on an idle connection; zero disables them.</summary>
@@ -41,7 +43,10 @@ internal sealed class SshConfigDefaults(SshConfig config)
     public bool? HashKnownHosts => Flag("HashKnownHosts");
     public bool? IdentitiesOnly => Flag("IdentitiesOnly");
 
-    /// <summary>The SSH agent: an absolute path, <c>none</c>, <c>SSH_AUTH_SOCK</c> or <c>$NAME</c>.</summary>
+    /// <summary>
+    /// The IdentityAgent setting from ssh_config, which selects the SSH agent. The value is the absolute path of the agent's socket,
+    /// <c>none</c>, <c>SSH_AUTH_SOCK</c>, or an environment variable written as <c>$NAME</c>.
+    /// </summary>
     public string? IdentityAgent => config.First("IdentityAgent") is not { } value ? null
         : value.IsNone || value.Text == SshPaths.AgentVariable || value.Text is ['$', not '{', ..] ? value.Text
         : File(value.Text, value);
@@ -64,8 +69,9 @@ internal sealed class SshConfigDefaults(SshConfig config)
     private string? StrictHostKeyChecking => config.First("StrictHostKeyChecking")?.Text.ToLowerInvariant();
 
     /// <summary>Reads the ssh_config settings that apply to one host.</summary>
-    /// <param name="target">The SSH target, which has the host name as the user wrote it and the path of the ssh_config file.</param>
-    /// <param name="areJumpHostsDecided">Whether the jump hosts are already set. If so, ProxyJump and ProxyCommand are ignored.</param>
+    /// <param name="target">The SSH target. It provides the host name to look up and the path of the ssh_config file.</param>
+    /// <param name="areJumpHostsDecided">Whether the jump hosts were already specified outside ssh_config. If so, the ProxyJump and
+    /// ProxyCommand settings in ssh_config are ignored.</param>
     public static SshConfigDefaults Read(
         SshEnvironment environment, EtcdSshTarget target, string? userName, bool areJumpHostsDecided, Func<string, string> expand)
     {
@@ -100,7 +106,8 @@ internal sealed class SshConfigDefaults(SshConfig config)
     }
 
     /// <summary>
-    /// Sets the user name and port that replace the ssh_config tokens %r and %p. Call this method before reading any path or jump host.
+    /// Sets the user name and port that replace the tokens %r and %p in ssh_config values. Call this method before reading a property that
+    /// returns a file path or a jump host, because those values can contain the tokens.
     /// </summary>
     public void Complete(string userName, int port) => (_userName, _port) = (userName, port);
 
@@ -123,8 +130,8 @@ internal sealed class SshConfigDefaults(SshConfig config)
     private IEnumerable<string> Files(IReadOnlyList<SshConfigValue> values) =>
         values.Where(value => !value.IsNone).Select(value => File(value.Text, value)).Distinct();
 
-    // Expands a file path from ssh_config. A relative path is rejected: ssh would resolve it against the process's working directory, which
-    // can differ from PowerShell's current location.
+    // Expands a file path from ssh_config, and throws if the result is a relative path. ssh resolves a relative path against the process's
+    // working directory, which can differ from PowerShell's current location.
     private string File(string text, SshConfigValue value)
     {
         string path = config.ExpandPath(text, value, _userName, _port);

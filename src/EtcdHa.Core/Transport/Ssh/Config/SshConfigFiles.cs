@@ -62,13 +62,14 @@ internal sealed class SshConfigFiles : ISshConfigFiles
         }
     }
 
-    // Match simple Include patterns without a regex. Building a regex takes longer than opening an SSH connection, and nearly every
-    // ssh_config includes *.conf.
+    // Returns a function that matches file names against a wildcard pattern from an ssh_config Include line. Simple patterns, such as the
+    // very common *.conf, are matched without a regex, because building a regex takes longer than opening an SSH connection.
     private static Func<string, bool> Matcher(string part) => part.IndexOfAny(['[', '\\']) < 0
         ? name => FileSystemName.MatchesSimpleExpression(part, name, ignoreCase: false)
         : Expression(part).IsMatch;
 
-    // Follows glob(7): ! negates a bracket expression, and an unclosed [ is literal. Backtracking is disabled so that no pattern is slow.
+    // Converts a wildcard pattern from an ssh_config Include line to a regex. As in glob(7), [!...] matches any character that is not
+    // listed, and an unclosed [ is a literal character. The regex does not backtrack, so no pattern can make matching slow.
     private static Regex Expression(string part)
     {
         StringBuilder expression = new("^");
@@ -96,7 +97,7 @@ internal sealed class SshConfigFiles : ISshConfigFiles
         }
         catch (ArgumentException)
         {
-            // A reversed range such as [z-a] matches nothing.
+            // The wildcard pattern has an invalid character range, such as [z-a]. Return a regex that matches no file name.
             return new Regex("[^\\s\\S]", RegexOptions.NonBacktracking);
         }
     }

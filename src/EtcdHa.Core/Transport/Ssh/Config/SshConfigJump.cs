@@ -24,7 +24,8 @@ internal static class SshConfigJump
         string hop = isUri ? text[Scheme.Length..] : text;
         hop = isUri && hop.EndsWith('/') ? hop[..^1] : hop;
 
-        // A jump host may end in a colon without a port. As in OpenSSH, an IPv6 address must be in brackets.
+        // Accept a ProxyJump entry that ends in a colon with no port after it, such as "host:". As in OpenSSH, an IPv6 address is valid
+        // only in brackets.
         hop = hop.EndsWith(':') ? hop[..^1] : hop;
         string host = hop[(hop.LastIndexOf('@') + 1)..];
         if ((isUri && hop.Contains('?', StringComparison.Ordinal)) || (!host.StartsWith('[') && host.Count(c => c == ':') > 1))

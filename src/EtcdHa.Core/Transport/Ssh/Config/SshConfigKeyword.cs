@@ -18,14 +18,15 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
     /// <summary>Whether the keyword accepts several arguments on one line.</summary>
     public bool TakesSeveral => Name is "UserKnownHostsFile" or "GlobalKnownHostsFile";
 
-    /// <summary>Whether the keyword's argument is the unparsed rest of the line.</summary>
+    /// <summary>Whether this ssh_config keyword takes the rest of its line as a single argument, without splitting it into words.</summary>
     public bool TakesRest => Name is "ProxyJump" or "ProxyCommand" or "KnownHostsCommand";
 
     /// <param name="keyword">The keyword in lower case.</param>
     /// <returns>The keyword's definition; null if EtcdHa does not use the keyword.</returns>
     public static SshConfigKeyword? Find(string keyword) => All.GetValueOrDefault(keyword);
 
-    /// <param name="text">Seconds, or numbers with units such as <c>1m30s</c>; <c>none</c> is 0.</param>
+    /// <summary>Parses a duration in the format of ssh_config.</summary>
+    /// <param name="text">A number of seconds, or numbers with units such as <c>1m30s</c>. The word <c>none</c> means 0 seconds.</param>
     /// <returns>The duration; null if the text is invalid or exceeds 24 days, the limit of a timer.</returns>
     public static TimeSpan? Time(string text)
     {

@@ -12,7 +12,8 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
     private static readonly char[] Blank = [' ', '\t', '\r'];
     private static readonly char[] KeywordEnd = [' ', '\t', '\r', '=', '"'];
 
-    /// <returns>The keyword and its arguments; null for an empty line or a comment.</returns>
+    /// <summary>Parses one line of an ssh_config file.</summary>
+    /// <returns>The line's keyword and arguments; null for an empty line or a comment.</returns>
     /// <exception cref="FormatException">The line is malformed. The message describes the problem, for use in an error.</exception>
     public static SshConfigLine? Parse(string text)
     {

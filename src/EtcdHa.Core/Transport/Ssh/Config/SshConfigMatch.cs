@@ -13,6 +13,7 @@ internal static class SshConfigMatch
 {
     private static readonly string[] Undecidable = ["exec", "localnetwork", "tagged", "version", "sessiontype", "command"];
 
+    /// <summary>Evaluates whether a <c>Host</c> line of ssh_config matches a host.</summary>
     /// <param name="host">The host name as the user wrote it.</param>
     /// <exception cref="FormatException">A pattern is empty.</exception>
     public static SshConfigBlock Host(SshConfigLine line, string host) =>

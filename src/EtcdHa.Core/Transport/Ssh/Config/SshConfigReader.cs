@@ -2,7 +2,8 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 
 internal interface ISshConfigFiles
 {
-    /// <param name="isUsers">Whether this is the user's own file, which must not be writable by others.</param>
+    /// <summary>Reads an ssh_config file.</summary>
+    /// <param name="isUsers">Whether the file is the user's own ssh_config. Such a file is rejected if other users can write to it.</param>
     /// <returns>The file's text; null if the file does not exist.</returns>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>.</exception>
     string? Read(string path, bool isUsers);
@@ -22,7 +23,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     // The Include depth limit of OpenSSH (readconf.c, READCONF_MAX_DEPTH). The limit also stops a file that includes itself.
     private const int MaximumDepth = 16;
 
-    // Limits the total number of included files. A file that includes itself twice would double the file count at each of 16 levels.
+    // The maximum total number of ssh_config files that Include lines may read. Without this limit, a file that includes itself twice would
+    // double the number of files at each of the 16 allowed nesting levels.
     private const int MaximumFiles = 256;
 
     private static readonly char[] JumpEnd = [' ', '\t', '\r', '#'];
@@ -47,7 +49,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         reader.Pass(path, systemPath);
         if (reader._wantsFinalPass)
         {
-            // Like ssh, read the files again for "Match final". Values from the first pass take precedence.
+            // If the configuration contains "Match final", read all ssh_config files a second time, as ssh does. A value from the first
+            // reading takes precedence over a value from the second.
             reader._isFinalPass = true;
             reader.Pass(path, systemPath);
         }
@@ -135,7 +138,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         return block;
     }
 
-    // If an Include is in a block that does not apply, the whole included file is ignored, regardless of its own Host lines.
+    // Combines the Host or Match block that contains an Include line with a block in the included file. If the block around the Include
+    // line does not apply to the host, no block in the included file applies either.
     private static SshConfigBlock Within(SshConfigBlock outer, SshConfigBlock inner) =>
         !outer.Applies || !inner.Applies ? new SshConfigBlock(false) : outer.Undecided is not null ? outer : inner;
 

@@ -53,8 +53,8 @@ internal sealed record SshEnvironment(
         };
     }
 
-    // Read USERPROFILE explicitly on Windows, where .NET ignores it, so that a test or a job can choose another home folder as with HOME on
-    // Unix.
+    // Returns the user's home folder. On Windows, .NET ignores the USERPROFILE variable, so this method reads it explicitly. A test or a
+    // job can then override the home folder, as it can with HOME on Unix.
     private static string CurrentHome()
         => OperatingSystem.IsWindows() && Environment.GetEnvironmentVariable("USERPROFILE") is { } home && Path.IsPathFullyQualified(home)
             ? home

@@ -7,7 +7,8 @@ internal static class SshPattern
 {
     public static bool Matches(ReadOnlySpan<char> pattern, ReadOnlySpan<char> name)
     {
-        // Greedy matching with a single backtrack point avoids exponential time, even for patterns such as *a*a*a*b.
+        // On a mismatch, go back only to the most recent * in the pattern. Trying every earlier * as well would take exponential time for
+        // patterns such as *a*a*a*b.
         int p = 0, n = 0, star = -1, retry = 0;
         while (n < name.Length)
         {

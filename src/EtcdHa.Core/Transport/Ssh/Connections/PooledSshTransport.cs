@@ -39,8 +39,8 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
         }
         catch (Exception e) when (e is OperationCanceledException or EtcdSshException { Id: EtcdError.SshConnectionLost })
         {
-            // The host may be hung, so do not reuse this SSH connection. Opening a new connection detects a hung host sooner than a command
-            // on this connection would.
+            // The remote command was cancelled or lost its connection, so the host may be hung. Do not reuse this SSH connection: on a hung
+            // host, an attempt to connect again fails sooner than another command on the old connection.
             _isDoubtful = true;
             throw;
         }

@@ -11,14 +11,17 @@ namespace EtcdHa.Core.Transport.Ssh.Connections;
 internal sealed class RetryingSshConnector(
     ISshConnector connector, Func<TimeSpan, CancellationToken, Task>? wait = null, SshConnectionLog? log = null) : ISshConnector
 {
-    /// <summary>The maximum number of connection attempts. With the delays, the attempts take about 15 seconds.</summary>
+    /// <summary>
+    /// The maximum number of attempts to open an SSH connection. All attempts together, including the delays between them, take about 15
+    /// seconds.
+    /// </summary>
     public const int MaximumAttempts = 10;
 
     public static readonly TimeSpan MaximumPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
-    // The retry delays for a blocked client address. Even if jitter halves them, their sum exceeds the time for which sshd usually blocks
-    // an address: a little over 15 seconds (PerSourcePenalties, min).
+    // The delays between connection attempts while sshd blocks the workstation's address (sshd_config, PerSourcePenalties). Such a block
+    // usually lasts a little over 15 seconds. Random jitter can halve each delay, and the delays still add up to more than that.
     private static readonly TimeSpan[] RateLimitDelays = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(20)];
 
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
@@ -34,7 +37,8 @@ internal sealed class RetryingSshConnector(
             catch (EtcdSshException e)
                 when (e.Id == EtcdError.SshConnectionClosed && subject.Equals(e.Subject) && attempt < MaximumAttempts)
             {
-                // Only errors from the target host are retried here. A failed connection to a jump host has already been retried.
+                // Retry only if the target host itself closed the connection. The connection to a jump host has its own retries, so a jump
+                // host's error is not retried again here.
                 await (wait ?? Task.Delay)(Pause(attempt), cancellationToken);
             }
             catch (EtcdSshException e)
@@ -47,7 +51,10 @@ internal sealed class RetryingSshConnector(
         }
     }
 
-    /// <summary>Returns the delay after an attempt: a random value between half and all of the backoff for that attempt.</summary>
+    /// <summary>
+    /// Returns how long to wait after a failed SSH connection attempt. The base delay doubles with each attempt, up to a maximum. The
+    /// result is a random value between 50% and 100% of the base delay.
+    /// </summary>
     private static TimeSpan Pause(int attempt)
     {
         TimeSpan most = FirstPause * Math.Pow(2, attempt - 1);

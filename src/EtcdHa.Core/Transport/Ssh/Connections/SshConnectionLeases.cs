@@ -33,7 +33,10 @@ internal sealed class SshConnectionLeases
     }
 }
 
-/// <summary>One command's lease on the connection pool of its pipeline.</summary>
+/// <summary>
+/// Gives one cmdlet access to the pool of SSH connections that the cmdlets of a pipeline share. The pool stays open until all leases are
+/// disposed.
+/// </summary>
 internal sealed class SshConnectionLease(SshConnectionPool pool, Action giveBack) : IDisposable
 {
     private Action? _giveBack = giveBack;

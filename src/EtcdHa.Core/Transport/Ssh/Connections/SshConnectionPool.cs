@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Transport.Ssh.Connections;
 /// <param name="keepsIdle">Whether an unused connection stays open for later requests.</param>
 internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
 {
-    // How long to wait for connections to close. Ctrl+C must finish within 2 seconds, and stopping a remote command may already take 1.5 s.
-    // A responsive host closes in milliseconds.
+    // How long to wait for the SSH connections to close. The wait is short because a cmdlet must stop within 2 seconds of Ctrl+C, and
+    // stopping a remote command can use 1.5 of those seconds. A responsive host closes a connection in milliseconds.
     private static readonly TimeSpan CloseTime = TimeSpan.FromMilliseconds(300);
 
     private readonly object _lock = new();
@@ -28,9 +28,9 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
         }
     }
 
-    /// <summary>Returns a connector that reuses the pool's connections.</summary>
-    /// <param name="opener">Creates the connector that opens new connections. It receives the pooling connector, to use for jump
-    /// hosts.</param>
+    /// <summary>Returns an SSH connector that reuses this pool's connections.</summary>
+    /// <param name="opener">A factory for the inner connector, which opens a new connection when the pool has none. The factory receives
+    /// the pool's connector, so that connections to jump hosts are pooled too.</param>
     public ISshConnector CreateConnector(Func<ISshConnector, ISshConnector> opener) => new Connector(this, opener);
 
     // Returns a pooled SSH connection to the target. Disposing of the connection returns it to the pool. Cancellation stops only this
@@ -54,7 +54,8 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
                 throw;
             }
 
-            // The pooled SSH connection broke while it was idle. Retire it, so that the next pass of the loop opens a new one.
+            // The pooled SSH connection broke while it was idle. Remove it from the pool, so that the next loop iteration opens a new
+            // connection.
             Return(connection, retire: true);
         }
     }
@@ -85,7 +86,8 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             ObjectDisposedException.ThrowIf(_closing.IsCancellationRequested, this);
             Shared? found = Find(target);
 
-            // Connect inside Task.Run, so that key files and known_hosts are not read while the connection pool's lock is held.
+            // Connect on another thread (Task.Run). Connecting reads key files and known_hosts, which must not happen while this thread
+            // holds the connection pool's lock.
             Shared connection = found
                 ?? new(target, Task.Run(() => connector.ConnectAsync(target, _closing.Token), CancellationToken.None));
             if (found is null)

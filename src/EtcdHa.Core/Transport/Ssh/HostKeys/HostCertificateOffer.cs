@@ -9,10 +9,9 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 internal static class HostCertificateOffer
 {
     /// <summary>
-    /// Makes an SSH connection prefer host certificates: for each host key algorithm, adds the matching certificate algorithm ahead of the
-    /// plain ones. SSH.NET verifies the host's signature of the key exchange, the CA's signature, and the certificate's dates. As in
-    /// OpenSSH, if a certificate is rejected, the plain key inside it is checked instead. The host must still prove that it holds the
-    /// private key.
+    /// Makes an SSH connection prefer host certificates to plain host keys, by listing the certificate algorithms first. SSH.NET verifies a
+    /// certificate's dates, the CA's signature, and the host's signature of the key exchange. As in OpenSSH, if a certificate is rejected,
+    /// the public key inside it is checked like a plain host key. The host must still prove that it holds the private key.
     /// </summary>
     /// <param name="connection">The connection to be opened. Its plain host key algorithms must already be set.</param>
     /// <param name="counts">Evaluates a certificate before any signature is verified. Throws to reject the host.</param>

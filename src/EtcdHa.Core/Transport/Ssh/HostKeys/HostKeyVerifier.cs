@@ -58,8 +58,10 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <param name="blob">The host key in wire format. SSH.NET has already verified its signature of this key exchange.</param>
-    /// <returns>True to continue connecting. Never throws.</returns>
+    /// <summary>Decides whether to trust the key that the SSH host presents.</summary>
+    /// <param name="blob">The host key in SSH wire format. SSH.NET has already verified that the host holds the matching private
+    /// key.</param>
+    /// <returns>True if the key is trusted and the connection may continue. The method never throws.</returns>
     public bool Accept(byte[] blob)
     {
         lock (_lock)
@@ -101,8 +103,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     {
         if (_certificate is { Presented: { } certificate, Problem: null } && certificate.Key.Equals(key))
         {
-            // Accept the host key without a known_hosts entry of its own. The key has a valid host certificate, whose signatures SSH.NET
-            // has verified.
+            // The host presented a valid host certificate for this key, and SSH.NET has verified the certificate's signatures. Accept the
+            // key, even if known_hosts does not list it.
             return;
         }
 
@@ -115,8 +117,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
         else if (verdict.Status == HostKeyStatus.Unknown && target.HostKeyPolicy == EtcdHostKeyPolicy.AcceptNew)
         {
-            // Do not apply the AcceptNew policy to a host that presents an invalid certificate from a trusted CA. The CA is in known_hosts,
-            // so the host does not count as new.
+            // The AcceptNew policy trusts only hosts that known_hosts does not cover yet. If known_hosts lists the CA of the host's
+            // certificate, the host is covered. Reject that host, because its certificate is invalid.
             if (_certificate is { Presented: { } bad, Ca.Status: HostKeyStatus.Trusted })
             {
                 throw Invalid(bad, _certificate.Problem!);

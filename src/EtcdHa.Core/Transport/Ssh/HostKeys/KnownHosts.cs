@@ -19,10 +19,10 @@ internal sealed record HostKeyVerdict(HostKeyStatus Status, KnownHostsEntry? Ent
 internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
 {
     /// <summary>
-    /// Checks a host's plain key with OpenSSH's rule (hostfile.c, check_hostkeys_by_key_or_type). An identical key is trusted. Otherwise,
-    /// any other plain key for the host, even of another type, means that the key has changed. A revoked key is always rejected. A host on
-    /// a port other than 22 that has no entry is also looked up without its port, and only an identical key matches in that lookup
-    /// (sshconnect.c, check_host_key).
+    /// Checks a host key that is not a certificate against known_hosts, as OpenSSH does (hostfile.c, check_hostkeys_by_key_or_type). A
+    /// revoked key is always rejected. A key that is listed for the host is trusted. If only different keys are listed for the host, of any
+    /// key type, the key counts as changed. If the host uses a port other than 22 and has no entry, the host name is looked up again
+    /// without the port. That second lookup can trust a key, but never reports a changed key (sshconnect.c, check_host_key).
     /// </summary>
     public HostKeyVerdict Check(KnownHostsName name, SshHostKey key)
     {

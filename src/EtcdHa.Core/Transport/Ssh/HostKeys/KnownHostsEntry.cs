@@ -24,7 +24,8 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
     // OpenSSH's only format for hashed names: HMAC-SHA1 of the name, with the salt as the key.
     private const string HashPrefix = "|1|";
 
-    // The size of OpenSSH's pattern buffer (match.c, match_pattern_list). A list that contains a longer pattern matches nothing.
+    // The maximum length of one host pattern in a known_hosts line. If any pattern of a line is longer, OpenSSH treats the whole line as
+    // not matching (match.c, match_pattern_list).
     private const int MaximumPatternLength = 1022;
 
     private static readonly char[] Blank = [' ', '\t'];
@@ -70,7 +71,8 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             && SshPattern.MatchesAny(patterns, name);
     }
 
-    // A line has at most one marker. As in OpenSSH, the marker ends at the first space, or at the first tab if the line has no space.
+    // Reads the marker (@revoked or @cert-authority) at the start of a known_hosts line. A line has at most one marker. As in OpenSSH, the
+    // marker ends at the first space. If the line has no space, the marker ends at the first tab.
     private static KnownHostsMarker? ReadMarker(ref string text)
     {
         if (text[0] != '@')
@@ -88,9 +90,9 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    // Parses the key field of a known_hosts line. The field may hold a certificate instead of a plain key. A @revoked line with a
-    // certificate revokes the plain key inside that certificate. On other lines, the certificate is kept whole. It then matches no plain
-    // key, so a host that presents a plain key is reported as having a changed key.
+    // Parses the key field of a known_hosts line. The field may hold an SSH certificate instead of a plain public key. On a @revoked line,
+    // the method returns the public key inside the certificate, so that this key is revoked. On any other line, the method returns the
+    // whole certificate, which never equals a plain key. A host that presents a plain key is then reported as having a changed host key.
     private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64) =>
         SshHostKey.FromText(type, base64) is { } key ? key
         : SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type

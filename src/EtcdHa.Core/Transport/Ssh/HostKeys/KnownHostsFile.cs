@@ -3,6 +3,7 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 /// <summary>A parsed known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT). Lines that OpenSSH would ignore are skipped.</summary>
 internal sealed record KnownHostsFile(string Path, IReadOnlyList<KnownHostsEntry> Entries)
 {
+    /// <summary>Parses the text of a known_hosts file.</summary>
     /// <param name="text">The file's text, with one character per byte. Lines end with LF or CRLF.</param>
     public static KnownHostsFile Parse(string path, string text) =>
         new(path, [.. Lines(text).Select((line, index) => KnownHostsEntry.Parse(path, index + 1, line)).OfType<KnownHostsEntry>()]);

@@ -31,12 +31,13 @@ internal static class KnownHostsStore
     ]);
 
     /// <summary>
-    /// Appends a host key to a file in one write, under an exclusive lock. The file is read again under the lock, in case another writer
-    /// has already added a key for the host. ssh takes no lock, so a line that ssh adds at the same moment is not detected.
+    /// Appends a host key to a known_hosts file. The method locks the file and rereads it first, because another writer may have added a
+    /// key for the same host in the meantime. The ssh program ignores the lock, so a key that ssh adds at the same moment is not detected.
     /// </summary>
-    /// <param name="path">The file, or a link to the file. A missing file is created with mode 0600, and a missing folder with
-    /// 0700.</param>
-    /// <returns>Trusted if the key is now in the file; otherwise the verdict from the line that another writer added.</returns>
+    /// <param name="path">The path of the known_hosts file, or of a link to it. A missing file is created with mode 0600, and a missing
+    /// folder with mode 0700.</param>
+    /// <returns>Trusted if the key is now in the file. If another writer added a conflicting entry first, the result of checking the key
+    /// against that entry.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshKnownHostsUnwritable</c>: the key could not be recorded.</exception>
     public static HostKeyVerdict Append(string path, KnownHostsName name, SshHostKey key, bool hashed = false)
     {
@@ -76,8 +77,8 @@ internal static class KnownHostsStore
     {
         try
         {
-            // Reject a known_hosts file in UTF-16, which OpenSSH cannot read either. Otherwise, the user would be advised to add a host key
-            // that is already in the file.
+            // Report an error for a known_hosts file in UTF-16, which OpenSSH cannot read either. Without this error, every host would seem
+            // unknown, and the user would be told to add a host key that is already in the file.
             string text = ReadFile(path);
             return text is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..]
                 ? throw new EtcdSshHostKeyException(EtcdError.SshKnownHostsEncodingUnsupported, path) { Subject = path }
@@ -120,7 +121,7 @@ internal static class KnownHostsStore
         return ReadText(stream, path);
     }
 
-    // Like OpenSSH, read one character per byte, so that bytes that are not valid UTF-8 are preserved.
+    // Reads a known_hosts file as one character per byte, as OpenSSH does. This preserves bytes that are not valid UTF-8.
     private static string ReadText(FileStream stream, string path)
     {
         using StreamReader reader = new(stream, Encoding.Latin1, false, -1, leaveOpen: true);
@@ -147,8 +148,8 @@ internal static class KnownHostsStore
         return OpenWhenFree(path, options);
     }
 
-    // FileShare.None is an advisory lock on Unix and a mandatory lock on Windows, and works across threads and processes. Opening a locked
-    // file fails immediately instead of waiting, so retry.
+    // Opens a file, and retries while another thread or process has the file locked. Retries are needed because opening a locked file fails
+    // immediately instead of waiting. The lock comes from FileShare.None, which is advisory on Unix and mandatory on Windows.
     private static FileStream OpenWhenFree(string path, FileStreamOptions options)
     {
         for (int attempt = 1; ; attempt++)

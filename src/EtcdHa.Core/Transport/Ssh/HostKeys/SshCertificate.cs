@@ -33,8 +33,8 @@ internal sealed record SshCertificate(
     string SignatureAlgorithm,
     ReadOnlyMemory<byte> Blob)
 {
-    // Size limits for parsing a certificate: at most one SSH packet, and at most as many principals as OpenSSH allows
-    // (SSHKEY_CERT_MAX_PRINCIPALS).
+    // Size limits for parsing an SSH certificate. The certificate must fit in one SSH packet, and may not have more principals than OpenSSH
+    // allows (SSHKEY_CERT_MAX_PRINCIPALS).
     private const int MaximumLength = 1 << 18;
     private const int MaximumPrincipals = 256;
 
@@ -75,6 +75,7 @@ internal sealed record SshCertificate(
         return seconds < ValidAfter ? -1 : seconds >= ValidBefore ? 1 : 0;
     }
 
+    /// <summary>Converts a validity time from an SSH certificate to a date.</summary>
     /// <param name="seconds">A Unix time.</param>
     /// <returns>The date; null if the value exceeds the range of <see cref="DateTimeOffset"/>.</returns>
     public static DateTimeOffset? DateOf(ulong seconds) =>
@@ -90,7 +91,8 @@ internal sealed record SshCertificate(
         return SshKeyFormat.ReadFields(ref reader, plainType) ? SshHostKey.FromBlob([.. type, .. blob[start..reader.Position]]) : null;
     }
 
-    // Reads a sequence of strings. If withValues is true, names and values alternate, and the values are skipped.
+    // Reads a list of names from a field of an SSH certificate. If withValues is true, each name in the field is followed by a value, which
+    // is skipped.
     private static List<string>? ReadNames(ReadOnlySpan<byte> list, bool withValues)
     {
         SshWireReader reader = new(list);

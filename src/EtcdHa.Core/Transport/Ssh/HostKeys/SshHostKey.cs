@@ -28,10 +28,11 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
             ? new SshHostKey(type, blob.ToArray())
             : null;
 
-    /// <summary>Parses the key type and key fields of a known_hosts line.</summary>
-    /// <param name="type">The key type field. As in OpenSSH, the name of an RSA signature algorithm is accepted for <c>ssh-rsa</c>.</param>
-    /// <param name="base64">The blob in padded base64. Whitespace, such as the CR of a CRLF, is ignored.</param>
-    /// <returns>The key; null if the text is not base64, or the blob is corrupt or has another key type.</returns>
+    /// <summary>Parses a host key from two fields of a known_hosts line: the key type and the base64-encoded key.</summary>
+    /// <param name="type">The key type. As in OpenSSH, an RSA signature algorithm such as <c>rsa-sha2-256</c> is treated as
+    /// <c>ssh-rsa</c>.</param>
+    /// <param name="base64">The key in padded base64. Whitespace, such as a trailing carriage return, is ignored.</param>
+    /// <returns>The host key; null if the key is not valid base64, is corrupt, or is not of the given type.</returns>
     public static SshHostKey? FromText(string type, string base64) =>
         BlobOf(base64) is { } blob
         && FromBlob(blob) is { } key

@@ -33,9 +33,10 @@ internal static class SshHostKeyScanner
         SortedDictionary<int, SshHostKey> keys = [];
         bool isVerified = true;
 
-        // Use as few connections as possible, because sshd penalizes clients that disconnect without logging in (sshd_config(5),
-        // PerSourcePenalties). A host presents only one key per connection, so each connection asks for any key type that is still missing.
-        // The first connection also asks for a host certificate, which contains a key too.
+        // Fetch the host's keys with as few connections as possible, because sshd penalizes clients that disconnect without logging in
+        // (sshd_config(5), PerSourcePenalties). A host presents only one key per connection, so each connection requests all key types that
+        // have not been received yet. The first connection also requests a host certificate, because a certificate includes one of the
+        // keys.
         while (keys.Count < Kinds.Length)
         {
             bool requestsCertificate = keys.Count == 0 && isVerified;
@@ -161,7 +162,8 @@ internal static class SshHostKeyScanner
                 throw await SshErrors.ConnectingAsync(e, target, null, null, connection, jumps, cancellationToken);
             }
 
-            // Ignore the connection error. The scan aborts the connection on purpose once it has the host key and its signature.
+            // A connection error is expected here and is ignored. The scanner deliberately aborts the SSH handshake as soon as it has
+            // received the host key and the host's signature.
         }
 
         SshHostKey? key = presented.Task.IsCompleted ? await presented.Task : null;

@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// Checks whether a public key is well formed and has a known type. OpenSSH skips a known_hosts line with any other key, so such a line
-/// neither trusts a host nor marks the host's key as changed (sshkey.c, sshkey_read).
+/// Checks whether an SSH public key is well formed and has a known type. OpenSSH ignores a known_hosts line whose key fails this check
+/// (sshkey.c, sshkey_read). Such a line therefore does not make a host trusted, and does not cause a "host key changed" error.
 /// </summary>
 internal static class SshKeyFormat
 {
@@ -14,8 +14,8 @@ internal static class SshKeyFormat
 
     private delegate bool Fields(ref SshWireReader reader);
 
-    // The supported SSH key types, each with the parser for its fields. Types that start with "sk-" are hardware token keys, which only SSH
-    // CAs use, not hosts. DSA is not listed, because OpenSSH 10 removed it.
+    // The supported SSH key types, each with the parser for its fields. Types that start with "sk-" are keys on hardware tokens; an SSH CA
+    // may have such a key, but a host does not. DSA is not listed, because OpenSSH 10 removed DSA support.
     private static readonly Dictionary<string, Fields> Types = new(StringComparer.Ordinal)
     {
         ["ssh-ed25519"] = Ed25519,

@@ -33,11 +33,13 @@ internal sealed class LoopbackProxy : IDisposable
     /// <summary>The single-use password, which is random for every proxy.</summary>
     public string Password { get; } = Convert.ToHexString(RandomNumberGenerator.GetBytes(16));
 
-    /// <summary>Waits for the client that sends the correct password. The port is then closed.</summary>
+    /// <summary>
+    /// Waits until a client connects to the proxy with the correct password. The proxy then stops listening for more clients.
+    /// </summary>
     /// <exception cref="ObjectDisposedException">The proxy was disposed of before a client connected.</exception>
     public Task<Socket> WaitForClientAsync() => _admitted.Task;
 
-    /// <summary>Closes the port. An accepted connection stays open.</summary>
+    /// <summary>Stops the proxy from listening on its port. A connection that was already accepted stays open.</summary>
     public void Dispose()
     {
         CloseListener();
@@ -49,8 +51,8 @@ internal sealed class LoopbackProxy : IDisposable
     {
         try
         {
-            // Shut the socket down before closing it. A child process briefly holds a copy of the socket between fork and exec, and that
-            // copy would otherwise keep listening.
+            // Shut down the listening socket before closing it. If this process is just starting a child process, the child briefly holds a
+            // copy of the socket. Without the shutdown, that copy would keep the port open.
             _listener.Shutdown(SocketShutdown.Both);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)

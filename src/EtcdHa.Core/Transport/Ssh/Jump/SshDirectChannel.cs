@@ -8,7 +8,8 @@ using Renci.SshNet.Messages.Connection;
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
 /// <summary>
-/// A TCP connection that is forwarded through an SSH host (RFC 4254, 7.2). At most one window of unread data is buffered.
+/// A TCP connection that is forwarded through an SSH host (RFC 4254, 7.2). SSH flow control limits the buffer of received, unread data to 2
+/// MiB.
 /// </summary>
 internal sealed class SshDirectChannel : Stream
 {
@@ -259,7 +260,7 @@ internal sealed class SshDirectChannel : Stream
         Unsubscribe();
     }
 
-    // Stops receiving and sending. Data that was already received can still be read.
+    // Marks the SSH channel as ended, so that no more data is sent or received. Data that was already received can still be read.
     private void End()
     {
         _received.Writer.TryComplete();
@@ -326,7 +327,7 @@ internal sealed class SshDirectChannel : Stream
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The connection was lost, so end the channel too.
+            // The SSH connection was lost, so mark this forwarding channel as ended too.
             End();
         }
     }

@@ -12,14 +12,15 @@ namespace EtcdHa.Core.Transport.Ssh.Jump;
 /// </summary>
 internal sealed class SshRoute : IAsyncDisposable
 {
-    // How long to keep sending the remaining bytes after one side of the connection closes.
+    // After one side of the relayed connection closes, the bytes that it already sent are still forwarded to the other side for this long.
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
     private readonly ISshTransport _hop;
     private readonly Stream _host;
     private readonly Task _carrying;
 
-    /// <param name="hop">The connection to the last jump host. It is released when the route is disposed of.</param>
+    /// <summary>Starts relaying an SSH connection to a target host through a jump host.</summary>
+    /// <param name="hop">The connection to the last jump host before the target. It is released when this object is disposed of.</param>
     public SshRoute(ISshTransport hop, Stream host)
     {
         (_hop, _host) = (hop, host);
@@ -39,7 +40,7 @@ internal sealed class SshRoute : IAsyncDisposable
         return connection;
     }
 
-    /// <summary>Closes the route and releases the connection to the jump host. Never throws.</summary>
+    /// <summary>Closes the tunnel to the target host and releases the connection to the jump host. Never throws.</summary>
     public async ValueTask DisposeAsync()
     {
         Proxy.Dispose();

@@ -30,11 +30,13 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
         return backslashed.StartsWith(PipePrefix, StringComparison.OrdinalIgnoreCase) ? backslashed[PipePrefix.Length..] : null;
     }
 
+    /// <summary>Lists the keys and certificates that ssh-agent holds.</summary>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshAgentUnavailable</c>: the agent did not respond, or its response is
     /// invalid.</exception>
     public Task<IReadOnlyList<SshAgentIdentity>> ListAsync(CancellationToken cancellationToken) =>
         QueryAsync(SshAgentMessages.List(), answer => SshAgentMessages.Identities(answer.Span), _listTime, cancellationToken);
 
+    /// <summary>Asks ssh-agent to sign data with one of its keys.</summary>
     /// <param name="blob">The key or certificate, as the agent listed it.</param>
     /// <param name="algorithm">The signature's algorithm, such as <c>rsa-sha2-512</c>.</param>
     /// <returns>The signature in wire format.</returns>

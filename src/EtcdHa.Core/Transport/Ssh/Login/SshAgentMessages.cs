@@ -32,10 +32,11 @@ internal static class SshAgentMessages
     public static byte[] Sign(ReadOnlySpan<byte> blob, ReadOnlySpan<byte> data, byte flags) =>
         [SignRequest, .. SshWireReader.EncodeString(blob), .. SshWireReader.EncodeString(data), 0, 0, 0, flags];
 
+    /// <summary>Parses the ssh-agent's response to a request for its list of keys.</summary>
     /// <param name="answer">The response, without the length prefix.</param>
     /// <returns>The keys. Corrupt keys and keys of unsupported types are omitted.</returns>
-    /// <exception cref="FormatException">The response is not a valid key list. The message describes the problem, for use in an
-    /// error.</exception>
+    /// <exception cref="FormatException">The response is not a valid key list. The exception's message is suitable for showing to the
+    /// user.</exception>
     public static IReadOnlyList<SshAgentIdentity> Identities(ReadOnlySpan<byte> answer)
     {
         SshWireReader reader = new(Body(answer, IdentitiesAnswer));
@@ -65,9 +66,10 @@ internal static class SshAgentMessages
         return identities;
     }
 
+    /// <summary>Parses the ssh-agent's response to a signature request.</summary>
     /// <returns>The signature in wire format: the algorithm name and the signature bytes.</returns>
-    /// <exception cref="FormatException">The response has no signature, or uses another algorithm. The message describes the problem, for
-    /// use in an error.</exception>
+    /// <exception cref="FormatException">The response has no signature, or the signature's algorithm is not <paramref name="algorithm"/>.
+    /// The exception's message is suitable for showing to the user.</exception>
     public static byte[] Signature(ReadOnlySpan<byte> answer, string algorithm)
     {
         SshWireReader reader = new(Body(answer, SignResponse));

@@ -2,7 +2,7 @@ using EtcdHa.Core.Transport.Ssh.HostKeys;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>A key that a login may use.</summary>
+/// <summary>A key that may be offered to the host during an SSH login.</summary>
 /// <param name="Certificate">The certificate to offer instead of the plain key; null to offer the plain key.</param>
 /// <param name="Source">The key's origin, for messages: a key file, the agent, or a certificate file.</param>
 internal sealed record SshCandidate(SshHostKey Key, SshCertificate? Certificate, SshSigner Signer, string Source)
@@ -14,7 +14,8 @@ internal sealed record SshCandidate(SshHostKey Key, SshCertificate? Certificate,
 /// <summary>Signs data with a private key from a file or an agent.</summary>
 internal abstract class SshSigner
 {
-    /// <returns>The signature in wire format.</returns>
+    /// <summary>Signs an SSH login request with the given key.</summary>
+    /// <returns>The signature in SSH wire format.</returns>
     /// <exception cref="SshSignerException">The key needs a passphrase, or the agent failed to sign.</exception>
     public abstract byte[] Sign(SshCandidate candidate, byte[] data, string algorithm);
 }
@@ -47,8 +48,8 @@ internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, Cancella
 }
 
 /// <summary>
-/// Thrown when the host accepts a public key, but the private key cannot sign the login request. The login is then retried, with that
-/// private key either decrypted or skipped.
+/// Thrown when the host accepts a public key, but the matching private key cannot sign the SSH login request. The caller then retries the
+/// login, either after decrypting the private key with its passphrase or without that key.
 /// </summary>
 /// <param name="reason">The cause; null if the key only needs a passphrase.</param>
 internal sealed class SshSignerException(SshCandidate candidate, EtcdSshAuthenticationException? reason)
@@ -57,6 +58,8 @@ internal sealed class SshSignerException(SshCandidate candidate, EtcdSshAuthenti
     public SshCandidate Candidate => candidate;
     public EtcdSshAuthenticationException? Reason => reason;
 
-    /// <summary>The key file that needs a passphrase; null if a passphrase would not help.</summary>
+    /// <summary>
+    /// The path of the SSH key file that needs a passphrase; null if signing did not fail because of a missing passphrase.
+    /// </summary>
     public string? LockedFile { get; init; }
 }

@@ -5,7 +5,8 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// The keys that a login offers, in OpenSSH's order: certificates, then keys from identity files, then the agent's other keys.
+/// The keys that EtcdHa offers to a host during an SSH login. The order is the same as in OpenSSH: certificates, then keys from identity
+/// files, then the remaining keys of the ssh-agent.
 /// </summary>
 internal sealed class SshCandidates
 {
@@ -17,7 +18,9 @@ internal sealed class SshCandidates
     /// <summary>The errors that explain why key files or certificates were skipped.</summary>
     public IReadOnlyList<EtcdSshAuthenticationException> Skipped => _skipped;
 
-    /// <param name="identitiesOnly">Whether to use only those agent keys that match an identity file or certificate.</param>
+    /// <summary>Returns the keys to offer during an SSH login, in the order in which OpenSSH offers them.</summary>
+    /// <param name="identitiesOnly">Whether to skip ssh-agent keys that match no identity file or certificate, like OpenSSH's
+    /// IdentitiesOnly option.</param>
     public static SshCandidates Order(
         IReadOnlyList<SshIdentityFile> files,
         IReadOnlyList<(string Path, SshCertificate Certificate)> certificates,

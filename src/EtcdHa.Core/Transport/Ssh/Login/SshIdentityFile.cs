@@ -9,17 +9,17 @@ internal sealed class SshIdentityFile
 {
     private readonly PrivateKeyFile? _key;
 
-    /// <summary>Describes a file whose private key is not loaded.</summary>
+    /// <summary>Creates the description of an SSH key file whose private key has not been loaded.</summary>
     public SshIdentityFile(string path, SshHostKey? publicKey) => (Path, PublicKey) = (path, publicKey);
 
-    /// <summary>Describes a file whose private key is loaded.</summary>
+    /// <summary>Creates the description of an SSH key file whose private key has been loaded and can sign.</summary>
     public SshIdentityFile(string path, PrivateKeyFile key)
         : this(path, SshHostKey.FromBlob(key.HostKeyAlgorithms.First(algorithm => !SshCertificate.IsCertificate(algorithm.Name)).Data))
         => _key = key;
 
     public string Path { get; }
 
-    /// <summary>The public key; null if it cannot be read without the passphrase.</summary>
+    /// <summary>The public key of this SSH key file; null if reading the public key requires the file's passphrase.</summary>
     public SshHostKey? PublicKey { get; }
 
     public bool IsEncrypted { get; init; }

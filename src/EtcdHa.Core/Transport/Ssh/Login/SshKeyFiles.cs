@@ -15,7 +15,9 @@ internal static class SshKeyFiles
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Reads an identity file as far as possible without a passphrase.</summary>
+    /// <summary>
+    /// Reads an SSH private key file without using a passphrase. For an encrypted key, only the public key is read, if it is available.
+    /// </summary>
     public static SshIdentityFile Read(string path)
     {
         SshHostKey? named = ReadPublicKey(path + ".pub");
@@ -121,7 +123,8 @@ internal static class SshKeyFiles
             byte[] content = new byte[(int)Math.Min(stream.Length, MaximumLength)];
             stream.ReadExactly(content);
 
-            // Like ssh, check the permissions on the open file. A public key is exempt, because anyone may read it.
+            // Like ssh, reject a private key file that other users can access. Read the permissions from the open file handle. A file that
+            // holds only a public key may have any permissions.
             if (isPrivate && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(stream.SafeFileHandle) & Others) != 0
                 && SshKeyFileText.PublicKey(content) is null)
             {

@@ -26,8 +26,11 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
                 : file);
         }, cancellationToken);
 
-    /// <summary>Prompts for a passphrase and decrypts an identity file. Later callers get the first caller's result.</summary>
-    /// <returns>The file, either ready to sign or with the problem <c>SshPassphraseIncorrect</c> or
+    /// <summary>
+    /// Prompts for the passphrase of an SSH private key file and decrypts the key. The result is cached, so later calls for the same file
+    /// do not prompt again.
+    /// </summary>
+    /// <returns>The key file. If it could not be decrypted, its Problem is <c>SshPassphraseIncorrect</c> or
     /// <c>SshIdentityFileEncrypted</c>.</returns>
     public Task<SshIdentityFile> UnlockAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
         UseAsync(path, passphrase, file => file is { CanSign: false, Problem: null }

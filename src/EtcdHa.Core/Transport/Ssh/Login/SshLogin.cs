@@ -8,7 +8,8 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// the password.</summary>
 internal sealed class SshLogin : IDisposable
 {
-    // The number of login attempts for keys. sshd allows 6 by default (sshd_config(5), MaxAuthTries), and one is reserved for a password.
+    // The maximum number of keys to try in one SSH login. By default, sshd allows 6 authentication attempts (sshd_config(5), MaxAuthTries).
+    // The sixth attempt is reserved for a password.
     private const int UsualTries = 5;
 
     private readonly PrivateKeyAuthenticationMethod? _publicKey;
@@ -52,7 +53,10 @@ internal sealed class SshLogin : IDisposable
     public IReadOnlyList<string> Untried =>
         [.. _keys.GroupBy(key => key.Candidate).Where(o => !o.Any(key => key.IsOffered)).Select(o => o.Key.Description)];
 
-    /// <summary>The authentication methods that the host offers; null if the attempt did not receive them.</summary>
+    /// <summary>
+    /// The SSH authentication methods that the host offers, separated by commas. Null if the host did not send them during this login
+    /// attempt.
+    /// </summary>
     public string? Offered => Methods.Select(m => m.AllowedAuthentications).LastOrDefault(offered => offered is not null) is { } names
         ? string.Join(",", names)
         : null;

@@ -4,13 +4,16 @@ using Renci.SshNet.Security;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>A key or certificate with one signature algorithm, as offered to a host. Records whether the key was sent.</summary>
+/// <summary>
+/// An SSH key or certificate for logging in to a host, combined with one signature algorithm. The object remembers whether the key was
+/// offered to the host.
+/// </summary>
 internal sealed class SshLoginKey(SshCandidate candidate, string signature)
     : HostAlgorithm(candidate.Certificate is null ? signature : signature + SshAlgorithms.CertificateSuffix), IPrivateKeySource
 {
     public SshCandidate Candidate => candidate;
 
-    /// <summary>Whether the key was sent to the host.</summary>
+    /// <summary>Whether this public key was offered to the host during the SSH login.</summary>
     public bool IsOffered { get; private set; }
 
     public IReadOnlyCollection<HostAlgorithm> HostKeyAlgorithms => [this];
@@ -24,6 +27,7 @@ internal sealed class SshLoginKey(SshCandidate candidate, string signature)
         }
     }
 
+    /// <summary>Signs an SSH login request with this key.</summary>
     /// <exception cref="SshSignerException">The key must be decrypted first, or the agent failed to sign.</exception>
     public override byte[] Sign(byte[] data) => candidate.Signer.Sign(candidate, data, signature);
 

@@ -6,7 +6,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// Prepares the SSH login attempts for one host. If a private key cannot sign the login request, another attempt is prepared.
+/// Collects the credentials for logging in to one host over SSH. If a login fails because a private key cannot sign, this class decrypts or
+/// excludes that key for the next login attempt.
 /// </summary>
 internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshConnectionLog log)
 {
@@ -17,7 +18,8 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
     private SshAgent? _agent;
     private EtcdSshAuthenticationException? _agentProblem;
 
-    /// <returns>The available credentials. The login may be empty, because a host may require neither a key nor a password.</returns>
+    /// <summary>Collects the keys and the password for the next SSH login attempt.</summary>
+    /// <returns>The available credentials. Finding none is not an error, because a host may require neither a key nor a password.</returns>
     public async Task<SshLogin> PrepareAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         List<EtcdSshAuthenticationException> skipped = [];
@@ -26,8 +28,8 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         {
             SshIdentityFile file = await ring.ReadAsync(path, target.KeyPassphrase, cancellationToken);
 
-            // If the public key cannot be read without decrypting the private key file, decrypt the file now. An SSH login starts by
-            // offering the public key to the host.
+            // An SSH login starts by offering the public key to the host. If the public key is available only inside the encrypted private
+            // key file, decrypt that file now.
             files.Add(file is { CanSign: false, Problem: null, PublicKey: null }
                 ? await ring.UnlockAsync(path, target.KeyPassphrase, cancellationToken)
                 : file);
@@ -52,7 +54,10 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         return new SshLogin(target, usable, skipped);
     }
 
-    /// <summary>Handles a key that could not sign: decrypts the key, or excludes it from later attempts.</summary>
+    /// <summary>
+    /// Handles a private key that could not sign an SSH login request. An encrypted key file is decrypted for the next login attempt. Any
+    /// other key is excluded from later attempts.
+    /// </summary>
     public async Task HandleSignerFailureAsync(SshSignerException failure, CancellationToken cancellationToken)
     {
         if (failure.LockedFile is { } path)

@@ -2,17 +2,21 @@ using Renci.SshNet;
 
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
-/// <summary>Selects the SSH algorithms to offer: SSH.NET's defaults without the weak algorithms, ordered to suit the host.</summary>
+/// <summary>
+/// Selects the algorithms that the SSH client offers to a host. These are SSH.NET's default algorithms without the weak ones. Host key
+/// types that known_hosts lists for the host are offered first.
+/// </summary>
 internal static class SshAlgorithms
 {
-    // Weak algorithms, per RFC 9142 (SHA-1 key exchange) and the OpenSSH 7.6 to 8.8 release notes (CBC, 3DES, SHA-1 signatures). The
-    // 1024-bit group 1 is also weak.
+    // The following lists name the SSH algorithms that EtcdHa treats as weak. The sources are RFC 9142 (SHA-1 key exchange) and the OpenSSH
+    // 7.6 to 8.8 release notes (CBC, 3DES, SHA-1 signatures). Diffie-Hellman group 1 is also weak because it has only 1024 bits.
     private static readonly string[] KeyExchanges =
         ["diffie-hellman-group-exchange-sha1", "diffie-hellman-group14-sha1", "diffie-hellman-group1-sha1"];
 
     private static readonly string[] Ciphers = ["aes128-cbc", "aes192-cbc", "aes256-cbc", "3des-cbc"];
 
-    // The SHA-1 MACs, and legacy MACs from 1996 that current SSH.NET no longer includes.
+    // The SSH MAC algorithms that EtcdHa treats as weak: those based on SHA-1 or MD5. Current SSH.NET versions no longer include the oldest
+    // of them.
     private static readonly string[] Macs = ["hmac-sha1", "hmac-sha1-etm@openssh.com", "hmac-sha1-96", "hmac-md5", "hmac-md5-96"];
 
     /// <summary>The RSA signature algorithm with SHA-1, for host keys and logins. By default, RSA keys sign with SHA-2 instead.</summary>
@@ -27,16 +31,18 @@ internal static class SshAlgorithms
     /// <summary>The suffix that turns a plain key's algorithm name into the certificate's algorithm name.</summary>
     public const string CertificateSuffix = "-cert-v01@openssh.com";
 
-    // Authenticated ciphers first: they need no separate MAC.
+    // The SSH ciphers to offer first. They are preferred because they use authenticated encryption, which needs no separate MAC algorithm.
     private static readonly string[] PreferredCiphers =
         ["chacha20-poly1305@openssh.com", "aes256-gcm@openssh.com", "aes128-gcm@openssh.com"];
 
     private static readonly string[] PreferredMacs = ["hmac-sha2-256-etm@openssh.com", "hmac-sha2-512-etm@openssh.com"];
 
-    /// <summary>Removes the weak algorithms or moves them last, and moves the preferred algorithms first.</summary>
+    /// <summary>
+    /// Sets which algorithms an SSH connection offers to the host, and in which order. The preferred algorithms are offered first.
+    /// </summary>
     /// <param name="knownTypes">The host key types that known_hosts lists for the host. As in OpenSSH, these types are offered
     /// first.</param>
-    /// <param name="allowWeak">Whether to keep the weak algorithms, after all others.</param>
+    /// <param name="allowWeak">If true, weak algorithms are offered last. If false, weak algorithms are not offered.</param>
     public static void Configure(ConnectionInfo connection, IReadOnlySet<string> knownTypes, bool allowWeak)
     {
         RemoveOrDemote(connection.KeyExchangeAlgorithms, KeyExchanges, allowWeak);
@@ -60,11 +66,15 @@ internal static class SshAlgorithms
     /// <summary>Describes the algorithms that the client and the host negotiated.</summary>
     public static string Negotiated(ConnectionInfo connection) => string.Join(", ", Named(connection, name => name.Length > 0));
 
-    /// <returns>The purpose and name of each weak algorithm in use; empty if there is none.</returns>
+    /// <summary>Lists the weak algorithms that an SSH connection has negotiated.</summary>
+    /// <returns>The category (such as key exchange) and the name of each weak algorithm; empty if there is none.</returns>
     public static IReadOnlyList<string> WeakOf(ConnectionInfo connection) =>
         [.. Named(connection, name => KeyExchanges.Contains(name) || Ciphers.Contains(name) || Macs.Contains(name) || name == RsaSha1)];
 
-    /// <summary>Lists the algorithms that the client offered in the category for which negotiation failed.</summary>
+    /// <summary>
+    /// Lists the algorithms that the SSH client offered, after the client and the host failed to agree on one. Only the category that the
+    /// error message names is listed, such as key exchange or encryption.
+    /// </summary>
     /// <param name="message">SSH.NET's error message, such as <c>No matching host key algorithm (server offers …)</c>.</param>
     public static string Offered(ConnectionInfo connection, string message) => string.Join(",",
         message.Contains("key exchange", StringComparison.OrdinalIgnoreCase) ? connection.KeyExchangeAlgorithms.Keys

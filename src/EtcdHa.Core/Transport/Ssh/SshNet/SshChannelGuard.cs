@@ -5,13 +5,14 @@ using Renci.SshNet.Messages.Connection;
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
 /// <summary>
-/// Creates a command, and ensures that no data, EOF or signal is sent after the client's SSH_MSG_CHANNEL_CLOSE. sshd frees the channel on
-/// that message. A later message makes sshd end the whole connection, or is applied to a new channel with the same number.
+/// Wraps a remote command of SSH.NET, and ensures that the client sends no data, EOF or signal on the command's channel after
+/// SSH_MSG_CHANNEL_CLOSE. sshd frees the channel when it receives the close message. If another message follows, sshd either ends the whole
+/// connection or applies the message to a new channel with the same number.
 /// </summary>
 /// <remarks>
-/// SSH.NET checks whether the channel is open outside the lock that it uses to close the channel, so the check can be outdated when a
-/// message is sent. SSH.NET closes a channel when the host's close arrives and when the command is disposed of. In both cases, this class
-/// first takes the send lock and blocks further messages.
+/// SSH.NET can send such a late message, because it does not hold its lock between checking that a channel is open and sending. SSH.NET
+/// closes a channel when the host closes it, and when the command is disposed. In both cases, this class first waits for any send in
+/// progress, and then blocks further messages.
 /// </remarks>
 internal sealed class SshChannelGuard : IDisposable
 {
@@ -54,10 +55,14 @@ internal sealed class SshChannelGuard : IDisposable
         }
     }
 
-    /// <summary>Writes to the command's input. Blocks while the host's window is full. Drops the rest if the channel closes.</summary>
+    /// <summary>
+    /// Writes data to the remote command's standard input. Blocks while the SSH channel's flow control window is full. If the channel
+    /// closes, the unsent data is discarded.
+    /// </summary>
     public void Write(Stream input, ReadOnlyMemory<byte> data)
     {
-        // Wait for SSH window space here, so that SSH.NET never blocks on a full window while the send lock is held.
+        // Wait for room in the SSH flow control window before taking the send lock. Otherwise, SSH.NET would wait for room while the lock
+        // is held, and the channel could not be closed during that wait.
         while (TakeWindow(data.Length) is > 0 and int size)
         {
             Send(() => input.Write(data.Span[..size]));

@@ -60,7 +60,8 @@ internal static class SshErrors
     private static bool IsCryptographyFailure(Exception cause) => cause is PlatformNotSupportedException or CryptographicException
         || (cause.InnerException is { } inner && IsCryptographyFailure(inner));
 
-    // Recognizes the message that sshd (sshd.c) sends to a client that PerSourcePenalties has blocked.
+    // Creates the error for a host that closed the SSH connection. The error is SshRateLimited if sshd sent the message that it uses for
+    // clients blocked by its PerSourcePenalties setting (sshd.c).
     private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string serverText)
     {
         EtcdError id = serverText.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase)
@@ -101,8 +102,8 @@ internal static class SshErrors
 
     private static EtcdSshAuthenticationException LoginRefused(SshAuthenticationException cause, string subject, SshLogin? login)
     {
-        // Find out which authentication methods the host offers. SSH.NET's error message has them in parentheses, as in "Permission denied
-        // (publickey)". Sometimes the message names only the method that was tried, which is also a method that the host offers.
+        // Extract the authentication methods that the host offers from SSH.NET's error message. The message lists them in parentheses, as
+        // in "Permission denied (publickey)". The list may be incomplete, because some messages name only the method that was tried.
         int open = cause.Message.IndexOf('(', StringComparison.Ordinal);
         int close = cause.Message.LastIndexOf(')');
         string offered = Sanitize(login?.Offered ?? (open >= 0 && close > open ? cause.Message[(open + 1)..close] : "nothing"));

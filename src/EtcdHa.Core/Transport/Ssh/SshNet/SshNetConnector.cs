@@ -13,16 +13,17 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// </summary>
 internal sealed class SshNetConnector : ISshConnector
 {
-    // How long to wait for an SSH channel to close. The wait must fit into the 2 seconds allowed for Ctrl+C.
+    // How long to wait for an SSH channel to close. The wait is short because a cmdlet must return within 2 seconds after Ctrl+C.
     private static readonly TimeSpan ChannelCloseTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SshJumps _jumps;
     private readonly SshKeyRing _ring;
     private readonly SshConnectionLog _log;
 
-    /// <param name="hops">Connects to jump hosts and shares their connections. If null, this connector connects to jump hosts itself, and
-    /// closes each such connection once it is unused.</param>
-    /// <param name="prompt">Prompts for passphrases, once per key for all hosts; null if prompting is not possible.</param>
+    /// <param name="hops">The connector that opens and shares the connections to jump hosts. If null, this instance opens those connections
+    /// itself, and closes each one when it is no longer in use.</param>
+    /// <param name="prompt">Asks the user for the passphrases of private keys. Each passphrase is requested once and reused for all hosts.
+    /// Null if the user cannot be prompted.</param>
     public SshNetConnector(ISshConnector? hops = null, ISshSecretPrompt? prompt = null, SshConnectionLog? log = null)
     {
         _jumps = new SshJumps(hops ?? new SshConnectionPool(keepsIdle: false).CreateConnector(_ => this));
@@ -33,17 +34,20 @@ internal sealed class SshNetConnector : ISshConnector
     /// <summary>The clock that measures how long to wait for the SSH channel of a canceled command to close.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
+    /// <summary>Opens an SSH connection to a host and logs in.</summary>
     /// <remarks>
-    /// Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm,
-    /// SshConnectFailed.
-    /// Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
-    /// SshKnownHostsUnreadable, SshKnownHostsUnwritable.
-    /// Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired,
-    /// SshPromptUnsupported. If no credential is usable: SshIdentityFile…, SshPassphraseIncorrect, SshCertificate…, SshAgentUnavailable.
-    /// A jump host can cause the same errors, which then name the jump host, and also SshJumpForwardingRefused, SshUnreachableFromJumpHost
-    /// and SshJumpChannelRefused.
-    /// After a timeout or cancellation, the call returns immediately. The abandoned attempt rejects every host key and ends at its own
-    /// timeout. Passphrase prompts happen between attempts, so neither the host nor the connect timeout waits for the user.
+    /// <para>Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm,
+    /// SshConnectFailed.</para>
+    /// <para>Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
+    /// SshKnownHostsUnreadable, SshKnownHostsUnwritable.</para>
+    /// <para>Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired,
+    /// SshPromptUnsupported. If no credential is usable: SshIdentityFile…, SshPassphraseIncorrect, SshCertificate…,
+    /// SshAgentUnavailable.</para>
+    /// <para>All of these errors can also occur for a jump host. Only a jump host causes SshJumpForwardingRefused,
+    /// SshUnreachableFromJumpHost and SshJumpChannelRefused.</para>
+    /// <para>After a timeout or cancellation, this method returns immediately. The unfinished connection attempt continues in the
+    /// background until its own timeout, but can no longer accept a host key.</para>
+    /// <para>Passphrases are requested only while no connection attempt is running, so a slow user cannot cause a timeout.</para>
     /// </remarks>
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
@@ -59,8 +63,8 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // A private key could not sign the login request. Decrypt that key or exclude it, then retry the login. This loop is
-                // finite, because each retry handles a different key.
+                // A private key could not sign the SSH login request. Decrypt that key if it is encrypted, or else stop using it. Then
+                // retry the login. The retries cannot go on forever, because each one handles a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }
@@ -127,7 +131,8 @@ internal sealed class SshNetConnector : ISshConnector
                 HostCertificateOffer.Add(Connection, target, Verifier.IsAcceptable);
             }
 
-            // SSH.NET does not track keep-alive replies, so only command timeouts detect a dead peer.
+            // SSH.NET sends keep-alive messages but does not check for replies. A host that stops responding is therefore detected only
+            // when a remote command times out.
             Client = new SshClient(Connection)
             {
                 KeepAliveInterval = target.KeepAliveInterval > TimeSpan.Zero ? target.KeepAliveInterval : Timeout.InfiniteTimeSpan,

@@ -14,7 +14,9 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
 
     private Task _allEnded = Task.CompletedTask;
 
-    /// <param name="cancellationToken">Stops the wait; the caller then calls <see cref="TerminateAsync"/>.</param>
+    /// <summary>Runs the remote command and waits for its result.</summary>
+    /// <param name="cancellationToken">Stops waiting for the command. The caller must then call <see cref="TerminateAsync"/> to stop the
+    /// command itself.</param>
     public async Task<SshExecResult> RunAsync(CancellationToken cancellationToken)
     {
         SshCommand command = channel.Command;
@@ -28,8 +30,8 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         Task errorOutput = Blocking.Run(() => Read(command.ExtendedOutputStream, isError: true));
         Task written = Blocking.Run(Write);
 
-        // Stop sending input when the command ends. Otherwise, after a lost connection, the task that writes the input could wait forever
-        // for the host to accept more data.
+        // Stop sending input when the remote command ends. If the connection was lost and sending were not stopped, the task that writes
+        // the input could wait forever for the host to accept more data.
         Blocking.CleanUpAfter(ended, channel.StopSending);
         _allEnded = Task.WhenAll(ended, output, errorOutput, written);
 
@@ -60,7 +62,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         channel.Dispose();
     });
 
-    /// <summary>Frees the channel without waiting for the host.</summary>
+    /// <summary>Disposes of the SSH channel in the background, without waiting for the host to respond.</summary>
     public void DisposeInBackground() => Blocking.CleanUpAfter(_allEnded, () => SshNetTransport.DisposeQuietly(channel));
 
     private void Read(Stream stream, bool isError)
@@ -86,7 +88,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
                 channel.Write(input, next);
             }
 
-            // Disposing the stream sends EOF.
+            // Dispose of the command's input stream, which sends EOF to the remote command.
             channel.Send(input.Dispose);
         }
         catch (Exception e) when (e is not OutOfMemoryException)

@@ -6,9 +6,10 @@ using Renci.SshNet.Messages;
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
 /// <summary>
-/// Accesses non-public members of SSH.NET. With only the public API, a forwarded TCP connection would need a port that every local user can
-/// connect to, would block a thread pool thread, and would not report why the host refused it. <see cref="SshChannelGuard"/> also needs
-/// these members. The module ships the SSH.NET version that it was tested with.
+/// Gives access to non-public members of the SSH.NET library. EtcdHa needs these members for <see cref="SshChannelGuard"/>, and to forward
+/// TCP connections. SSH.NET's public forwarding API has three drawbacks: it opens a local port that every local user can connect to, it
+/// blocks a thread pool thread, and it does not report why the host refused a connection. The non-public members cannot change
+/// unexpectedly, because EtcdHa ships the SSH.NET version that it was tested with.
 /// </summary>
 internal static class SshNetInternals
 {
@@ -24,14 +25,21 @@ internal static class SshNetInternals
         ChannelField.FieldType.GetInterface("IChannel")?.GetProperty("LocalChannelNumber")
         ?? throw new MissingMemberException("IChannel", "LocalChannelNumber");
 
-    /// <summary>Returns the local channel number of a command, which the host's messages use to identify the channel.</summary>
+    /// <summary>
+    /// Returns the client-side number of the SSH channel on which a command runs. SSH messages from the host identify the channel by this
+    /// number.
+    /// </summary>
     public static uint ChannelNumberOf(SshCommand command) => (uint)ChannelNumberProperty.GetValue(ChannelField.GetValue(command))!;
 
-    /// <summary>Returns a client's session, which raises an event for each received message.</summary>
+    /// <summary>
+    /// Returns the internal session object of an SSH.NET client. The session raises an event for each SSH message that it receives.
+    /// </summary>
     /// <returns>The session; null if the client is not connected.</returns>
     public static Session? SessionOf(BaseClient client) => (Session?)SessionProperty.GetValue(client);
 
-    /// <summary>Sends a message. Blocks during key exchange and while the peer accepts no more data.</summary>
+    /// <summary>
+    /// Sends an SSH protocol message to the host. The call blocks during an SSH key exchange, and while the host accepts no more data.
+    /// </summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "SendMessage")]
     public static extern void SendMessage(Session session, Message message);
 }

@@ -23,7 +23,8 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
     // The first number for channels that EtcdHa opens itself. SSH.NET numbers its channels from 0, so a high number avoids collisions.
     private const uint FirstOwnChannel = 1u << 30;
 
-    // A cancelled command must end within 2 seconds of Ctrl+C. This timeout and the signal timeout below add up to less than that.
+    // How long to wait for a cancelled remote command to close its SSH channel. A cmdlet must end within 2 seconds of Ctrl+C, so this
+    // timeout plus SignalTimeoutMilliseconds must stay below 2 seconds.
     private static readonly TimeSpan AbandonTimeout = TimeSpan.FromMilliseconds(1200);
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(2);
     private const int SignalTimeoutMilliseconds = 400;
@@ -64,8 +65,9 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
                     _channels.Release();
                 }
 
-                // sshd refused to open another session. Keep retrying while other commands run on this connection, because each frees a
-                // session when it ends. If no other command is running, give up after a few retries.
+                // sshd refused to open another session on this connection. Keep retrying as long as other commands are running on the
+                // connection, because a session becomes free when one of them ends. If no other command is running, give up after a few
+                // retries.
                 await _crowded.CancelAsync();
                 if (_channels.CurrentCount == MaximumCommands && ++alone > MaximumRefusalsAlone)
                 {
@@ -141,12 +143,12 @@ internal sealed class SshNetTransport(ResolvedSshTarget target, SshClient client
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The peer may already have disconnected, so the error can be ignored.
+            // Ignore the error, because the SSH server may already have closed the connection.
             Debug.WriteLine(e);
         }
     }
 
-    // Sends SIGTERM to the command. If its channel does not close in time, closes the whole connection.
+    // Sends SIGTERM to a remote command. If the command's SSH channel does not close in time, closes the whole SSH connection.
     private async Task AbandonAsync(SshNetExecution execution)
     {
         Task ended = execution.TerminateAsync(SignalTimeoutMilliseconds);

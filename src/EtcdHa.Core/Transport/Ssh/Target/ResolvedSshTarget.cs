@@ -66,7 +66,10 @@ internal sealed record ResolvedSshTarget(
     /// </summary>
     public string ToPath() => JumpHosts.Count == 0 ? ToString() : $"{this} through {string.Join(", ", JumpHosts)}";
 
-    /// <summary>The name of the host in known_hosts. As in OpenSSH, an alias has no port.</summary>
+    /// <summary>
+    /// The name under which the host is looked up in known_hosts. If HostKeyAlias is set, the name is that alias without a port, as in
+    /// OpenSSH.
+    /// </summary>
     internal KnownHostsName KnownHostsName => HostKeyAlias is null
         ? HostKeys.KnownHostsName.Of(HostName, Port)
         : HostKeys.KnownHostsName.OfAlias(HostKeyAlias);

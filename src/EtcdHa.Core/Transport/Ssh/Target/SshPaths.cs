@@ -13,6 +13,7 @@ internal sealed class SshPaths(SshEnvironment environment)
     // The defaults for IdentityFile in ssh_config(5), except DSA and hardware keys, which SSH.NET cannot use.
     private static readonly string[] DefaultIdentityFiles = ["id_ed25519", "id_ecdsa", "id_rsa"];
 
+    /// <summary>Returns the paths of the private key files to try for an SSH login.</summary>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>: an explicitly named file does not exist.</exception>
     public string[] IdentityFiles(IReadOnlyList<string>? named, SshConfigDefaults config)
     {
@@ -28,13 +29,14 @@ internal sealed class SshPaths(SshEnvironment environment)
         return [.. files.Where(file => environment.FileExists(file) || environment.FileExists(file + ".pub"))];
     }
 
+    /// <summary>Returns the paths of the OpenSSH user certificate files to try for an SSH login.</summary>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshCertificateFileMissing</c>: an explicitly named file does not
     /// exist.</exception>
     public string[] CertificateFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
         named is not null ? Existing(named, EtcdError.SshCertificateFileMissing)
             : [.. config.CertificateFiles.Where(environment.FileExists)];
 
-    /// <summary>Returns the known_hosts files, which need not exist.</summary>
+    /// <summary>Returns the paths of the known_hosts files. The files do not have to exist.</summary>
     public string[] KnownHostsFiles(IReadOnlyList<string>? named, SshConfigDefaults config) =>
         named is not null ? [.. named.Select(Expand)] :
         [
@@ -56,8 +58,9 @@ internal sealed class SshPaths(SshEnvironment environment)
             : Expand(agent);
     }
 
-    /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: the path is relative. Relative paths are rejected because the
-    /// process's working directory is not PowerShell's location.</exception>
+    /// <summary>Returns the absolute path of a file that is named in the SSH settings.</summary>
+    /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: the path is relative. .NET would resolve a relative path against
+    /// the process's working directory, which can differ from PowerShell's current location.</exception>
     public string Expand(string path)
     {
         if (path == "~")

@@ -3,10 +3,11 @@ using System.Security;
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
-/// The secrets that were passed to a cmdlet, for SSH hosts without their own secrets. The key passphrase is also used for jump hosts, but
-/// the passwords are not.
+/// The passwords and the key passphrase that were passed to a cmdlet. They apply to every host whose SSH target has no secrets of its own.
+/// For jump hosts, only the key passphrase is used.
 /// </summary>
-/// <param name="UserName">The user whom the password belongs to. This is the login name wherever the password is used.</param>
+/// <param name="UserName">The user name that was passed with the login password. On every host that uses this password, EtcdHa logs in as
+/// this user.</param>
 /// <param name="SudoPassword">The sudo password; null to use the login password.</param>
 internal sealed record SshSecrets(string? UserName, SecureString? Password, SecureString? SudoPassword, SecureString? KeyPassphrase)
 {

@@ -3,9 +3,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
-/// Determines whether two targets can share a connection: they need the same account, host, route, host key verification and login
-/// settings. Timeouts are ignored. Lists are compared by content and secrets by reference, so a caller with another secret must log in
-/// again.
+/// Determines whether two SSH targets can share a connection. They can if they have the same user, host, jump hosts, host key verification
+/// and login settings; their timeouts may differ. Secrets such as passwords are compared by object reference, so a caller that passes a
+/// different secret object has to log in again. Lists are compared by content.
 /// </summary>
 internal sealed class SshTargetComparer : IEqualityComparer<ResolvedSshTarget>
 {

@@ -13,7 +13,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private readonly SshPaths _paths = new(environment);
 
-    /// <param name="member">The member. If the member has no SSH target, its address is used.</param>
+    /// <summary>Returns the effective SSH settings for connecting to a member's host.</summary>
+    /// <param name="member">The member. If the member has no SSH target, the connection goes to the member's IP address.</param>
     /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>, <c>SshCertificateFileMissing</c>.</exception>
     /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>;
     /// <c>SshFingerprintInvalid</c>: the policy is Pinned and the fingerprint is missing or not <c>SHA256:…</c>; <c>SshJumpHostLoop</c>,
@@ -39,8 +40,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private ResolvedSshTarget Resolve(EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, object subject, SshJumpPath path)
     {
-        // If the password comes from the cmdlet's parameters, use the user name given with that password instead of the host's configured
-        // user.
+        // If the login password was passed to the cmdlet together with a user name, log in as that user. This user name overrides the user
+        // that is configured for the host.
         bool isGivenUser = own.Password is null && given.Password is not null;
         string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;
