@@ -78,7 +78,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until each change is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -138,7 +138,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -228,7 +228,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until each change is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -288,7 +288,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -373,7 +373,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait until each change is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -433,7 +433,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -646,7 +646,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -779,7 +779,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -912,7 +912,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -1147,7 +1147,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -1292,7 +1292,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -1505,7 +1505,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -1631,7 +1631,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -1754,7 +1754,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -1920,7 +1920,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -1995,7 +1995,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -2185,7 +2185,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2318,7 +2318,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2451,7 +2451,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -2594,7 +2594,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatesDirectory</maml:name>
           <maml:description>
-            <maml:para>The absolute path of the certificates directory on the control plane hosts. It is recorded in the topology.</maml:para>
+            <maml:para>The absolute path of the certificates directory on the control plane hosts. The cmdlet saves this path in the topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2677,7 +2677,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2738,7 +2738,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatesDirectory</maml:name>
           <maml:description>
-            <maml:para>The absolute path of the certificates directory on the control plane hosts. It is recorded in the topology.</maml:para>
+            <maml:para>The absolute path of the certificates directory on the control plane hosts. The cmdlet saves this path in the topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2821,7 +2821,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -2882,7 +2882,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CertificatesDirectory</maml:name>
         <maml:description>
-          <maml:para>The absolute path of the certificates directory on the control plane hosts. It is recorded in the topology.</maml:para>
+          <maml:para>The absolute path of the certificates directory on the control plane hosts. The cmdlet saves this path in the topology.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -2966,7 +2966,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -3098,7 +3098,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ReplaceCa</maml:name>
           <maml:description>
-            <maml:para>Replaces a different CA certificate on a host.</maml:para>
+            <maml:para>Overwrites a host's CA certificate if it differs from the CA certificate in the staging folder.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3192,7 +3192,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -3241,7 +3241,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ReplaceCa</maml:name>
         <maml:description>
-          <maml:para>Replaces a different CA certificate on a host.</maml:para>
+          <maml:para>Overwrites a host's CA certificate if it differs from the CA certificate in the staging folder.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -3337,7 +3337,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -3863,7 +3863,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -4100,7 +4100,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -4325,7 +4325,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -4554,7 +4554,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -5215,7 +5215,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Output</maml:name>
           <maml:description>
-            <maml:para>The output format, like the -w option of etcdctl: Simple, Json or Table. V2 supports only Simple.</maml:para>
+            <maml:para>The output format, like the -w option of etcdctl: Simple, Json or Table. With -Style V2, only Simple is supported.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Simple</command:parameterValue>
@@ -5259,7 +5259,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Output</maml:name>
         <maml:description>
-          <maml:para>The output format, like the -w option of etcdctl: Simple, Json or Table. V2 supports only Simple.</maml:para>
+          <maml:para>The output format, like the -w option of etcdctl: Simple, Json or Table. With -Style V2, only Simple is supported.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdHealthOutput</command:parameterValue>
         <dev:type>
@@ -5423,7 +5423,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -5498,7 +5498,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -5680,8 +5680,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>State is Ok only if every host was inspected and has no problem. Stale means that no backup is newer than two intervals. Failing means that the last run on a host failed, but a backup from the last two intervals exists. Missing means that a host has no schedule. Unknown means that a host could not be inspected.</maml:para>
-      <maml:para>The Hosts property has the status of each host. On a host, systemctl status etcdha-backup shows the last run. The cmdlet changes nothing.</maml:para>
+      <maml:para>The State property is Ok only if every host was inspected and has no problem. Stale means that the newest backup is more than two backup intervals old. Failing means that the last backup attempt on a host failed, but a backup from the last two intervals exists. Missing means that a host has no backup schedule. Unknown means that a host could not be inspected.</maml:para>
+      <maml:para>The Hosts property has the status of each host. To see the last backup attempt on a host, run systemctl status etcdha-backup there. The cmdlet changes nothing.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -5750,7 +5750,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -5825,7 +5825,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -6019,7 +6019,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6141,7 +6141,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6264,7 +6264,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -6411,7 +6411,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Timeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for a cluster to respond. Each member gets 40% of this time. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the status of each cluster. The timeout for a single member is 40% of this value. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -6471,7 +6471,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -6522,7 +6522,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Timeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for a cluster to respond. Each member gets 40% of this time. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the status of each cluster. The timeout for a single member is 40% of this value. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -6582,7 +6582,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -7075,7 +7075,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7162,7 +7162,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -7259,7 +7259,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7286,7 +7286,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7313,7 +7313,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7352,7 +7352,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -7544,7 +7544,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7643,7 +7643,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -7809,7 +7809,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7896,7 +7896,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -8066,7 +8066,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -8165,7 +8165,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -8448,7 +8448,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="PSPath">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folders. Wildcards are allowed. The default is all staging folders in the current location.</maml:para>
+            <maml:para>The staging folders, or topology files that have their staging folder next to them. Wildcards are allowed. The default is all staging folders in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -8463,7 +8463,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="PSPath">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folders. Wildcards are allowed. The default is all staging folders in the current location.</maml:para>
+          <maml:para>The staging folders, or topology files that have their staging folder next to them. Wildcards are allowed. The default is all staging folders in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -8603,7 +8603,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -8687,7 +8687,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -8771,7 +8771,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -8868,7 +8868,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -8929,7 +8929,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>An imported, externally signed certificate of a member that still lacks other certificates. When the member has all four certificates, the import returns an EtcdCertificateSet instead.</maml:para>
+          <maml:para>One certificate that an external CA signed and that was imported for a member. The import returns this type while some of the member's four certificates are still missing. Once the member has all four, the import returns an EtcdCertificateSet instead.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9722,9 +9722,9 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet reads v1beta1, v1beta2, v1beta3 and v1beta4 files, one for each member. You do not need every file, because initial-cluster lists all members. All files must belong to the same cluster.</maml:para>
-      <maml:para>An unknown, misspelled or duplicate field causes an error with its line and column. kubeadm only warns about such a field and can create certificates without the SANs. Conflicting files and settings that a topology cannot represent also cause errors. Fields and documents that do not affect etcd are ignored, with a warning.</maml:para>
-      <maml:para>The files contain no SSH settings. Export the topology and add them to the topology file.</maml:para>
+      <maml:para>Each member has one kubeadm configuration file, in API version v1beta1, v1beta2, v1beta3 or v1beta4. You do not need the file of every member, because initial-cluster in each file lists all members. All files must belong to the same cluster.</maml:para>
+      <maml:para>An unknown, misspelled or duplicate field causes an error with its line and column. kubeadm only warns about such a field, so a misspelled SAN field results in certificates without those SANs. The cmdlet also reports an error if the files contradict each other, or if a topology cannot represent a setting. Fields and documents that do not affect etcd are ignored, with a warning.</maml:para>
+      <maml:para>kubeadm configuration files contain no SSH settings. To add SSH settings, export the topology and edit the topology file.</maml:para>
       <maml:para>See about_EtcdHa_TakeOverCluster.</maml:para>
     </maml:description>
     <command:syntax>
@@ -9745,7 +9745,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z) to use instead of the version in the files. Required if the files have no version, or only a label such as stable.</maml:para>
+            <maml:para>The Kubernetes version (vX.Y.Z) to use instead of the version in the kubeadm configuration files. This parameter is required if those files specify no version, or specify a label such as "stable" instead of a version number.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9772,7 +9772,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version (vX.Y.Z) to use instead of the version in the files. Required if the files have no version, or only a label such as stable.</maml:para>
+            <maml:para>The Kubernetes version (vX.Y.Z) to use instead of the version in the kubeadm configuration files. This parameter is required if those files specify no version, or specify a label such as "stable" instead of a version number.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -9811,7 +9811,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The Kubernetes version (vX.Y.Z) to use instead of the version in the files. Required if the files have no version, or only a label such as stable.</maml:para>
+          <maml:para>The Kubernetes version (vX.Y.Z) to use instead of the version in the kubeadm configuration files. This parameter is required if those files specify no version, or specify a label such as "stable" instead of a version number.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -9845,10 +9845,10 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: Import the files from the kubeadm guide ----------</maml:title>
+        <maml:title>---------- Example 1: Import the files from the kubeadm HA etcd guide ----------</maml:title>
         <dev:code>$topology = Import-EtcdKubeadmConfig ./etcd-staging/*/kubeadmcfg.yaml</dev:code>
         <dev:remarks>
-          <maml:para>Reads the files that the script in the kubeadm guide wrote for each host.</maml:para>
+          <maml:para>Reads the files that the script in the kubeadm HA etcd guide wrote for each host.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -10311,7 +10311,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10492,7 +10492,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -10623,7 +10623,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Timeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the pull. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for a host to pull the image. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -10695,7 +10695,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -10744,7 +10744,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Timeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for the pull. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for a host to pull the image. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -10816,7 +10816,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -11049,7 +11049,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -11194,7 +11194,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -11345,7 +11345,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. Data that the cluster token identifies as the member's own is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -11362,7 +11362,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipFileCheck</maml:name>
           <maml:description>
-            <maml:para>Places the manifest without checking the member's files first.</maml:para>
+            <maml:para>Installs the static pod manifest without first checking the member's files on the host, such as its certificates and keys.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -11456,7 +11456,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -11517,7 +11517,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. Data that the cluster token identifies as the member's own is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -11529,7 +11529,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SkipFileCheck</maml:name>
         <maml:description>
-          <maml:para>Places the manifest without checking the member's files first.</maml:para>
+          <maml:para>Installs the static pod manifest without first checking the member's files on the host, such as its certificates and keys.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -11625,7 +11625,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -11784,7 +11784,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the cluster to become healthy, at the end and before and after each restart of a running member. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to become healthy. The cmdlet waits before and after each restart of a running member, and again after the plan's last step. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -11904,7 +11904,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for the cluster to become healthy, at the end and before and after each restart of a running member. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the cluster to become healthy. The cmdlet waits before and after each restart of a running member, and again after the plan's last step. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -12155,7 +12155,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -12254,7 +12254,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -12423,7 +12423,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -12532,7 +12532,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -12653,7 +12653,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -12702,7 +12702,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -12850,7 +12850,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -12923,7 +12923,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -13067,7 +13067,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -13140,7 +13140,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -13345,7 +13345,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
           <maml:description>
-            <maml:para>Overwrites an existing file that has different content.</maml:para>
+            <maml:para>Overwrites the output file if it already exists with different content.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13465,7 +13465,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Force</maml:name>
           <maml:description>
-            <maml:para>Overwrites an existing file that has different content.</maml:para>
+            <maml:para>Overwrites the output file if it already exists with different content.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13585,7 +13585,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Overwrites an existing file that has different content.</maml:para>
+          <maml:para>Overwrites the output file if it already exists with different content.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13714,7 +13714,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterConfigurationOnly</maml:name>
           <maml:description>
-            <maml:para>Writes only ClusterConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug: without InitConfiguration, kubeadm uses the name and address of the machine that it runs on, so every member's certificates name HOST0 (kubernetes/website#31287).</maml:para>
+            <maml:para>Writes only ClusterConfiguration and omits InitConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug (kubernetes/website#31287): kubeadm then uses the name and address of the machine that it runs on. Every member's certificates are therefore issued for that one machine (HOST0 in the guide).</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13737,7 +13737,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -13786,7 +13786,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ClusterConfigurationOnly</maml:name>
         <maml:description>
-          <maml:para>Writes only ClusterConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug: without InitConfiguration, kubeadm uses the name and address of the machine that it runs on, so every member's certificates name HOST0 (kubernetes/website#31287).</maml:para>
+          <maml:para>Writes only ClusterConfiguration and omits InitConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug (kubernetes/website#31287): kubeadm then uses the name and address of the machine that it runs on. Every member's certificates are therefore issued for that one machine (HOST0 in the guide).</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13810,7 +13810,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -13962,7 +13962,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>DnsName</maml:name>
           <maml:description>
-            <maml:para>The DNS name for the member's advertised URLs, initial-cluster and certificates. Peers, clients and the workstation must be able to resolve it. By default, the address is used.</maml:para>
+            <maml:para>The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers, clients and the workstation must be able to resolve the name. By default, the member's IP address is used instead.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14109,7 +14109,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>DnsName</maml:name>
         <maml:description>
-          <maml:para>The DNS name for the member's advertised URLs, initial-cluster and certificates. Peers, clients and the workstation must be able to resolve it. By default, the address is used.</maml:para>
+          <maml:para>The DNS name to use in the member's advertised URLs, in etcd's initial-cluster argument, and in the member's certificates. Peers, clients and the workstation must be able to resolve the name. By default, the member's IP address is used instead.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -14904,7 +14904,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14965,7 +14965,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -15077,8 +15077,8 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet validates names, addresses, ports, versions, SANs and validity periods. It does not connect to any host.</maml:para>
-      <maml:para>By default, each new cluster gets a unique initial-cluster-token. Two clusters with the same addresses and token would have the same IDs, so a member with leftover data from the first cluster could join the second.</maml:para>
-      <maml:para>The staging folder stores the token, so a script produces the same files when you run it again. -NoInitialClusterToken omits the token, as the kubeadm guide does.</maml:para>
+      <maml:para>By default, each new cluster gets a unique initial-cluster-token. If two clusters had the same addresses and token, they would have the same cluster ID and member IDs. A member with leftover data from the first cluster could then join the second.</maml:para>
+      <maml:para>The staging folder stores the token, so a script produces the same files when you run it again. -NoInitialClusterToken omits the token, as the kubeadm HA etcd guide does.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -15087,7 +15087,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The members, in the order of initial-cluster. Specify each as name=address, an object from New-EtcdMember, or a hashtable or CSV row with its parameters. The first member gets the CA key, unless you use -CaKeyHost or -ExcludeCaKey.</maml:para>
+            <maml:para>The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private key, unless you use -CaKeyHost or -ExcludeCaKey.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
           <dev:type>
@@ -15551,7 +15551,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The members, in the order of initial-cluster. Specify each as name=address, an object from New-EtcdMember, or a hashtable or CSV row with its parameters. The first member gets the CA key, unless you use -CaKeyHost or -ExcludeCaKey.</maml:para>
+            <maml:para>The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private key, unless you use -CaKeyHost or -ExcludeCaKey.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
           <dev:type>
@@ -16014,7 +16014,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The members, in the order of initial-cluster. Specify each as name=address, an object from New-EtcdMember, or a hashtable or CSV row with its parameters. The first member gets the CA key, unless you use -CaKeyHost or -ExcludeCaKey.</maml:para>
+          <maml:para>The members of the cluster, in the order in which etcd's initial-cluster flag lists them. Specify each member as name=address, as an object from New-EtcdMember, or as a hashtable or CSV row of New-EtcdMember parameters. The first member's host gets the CA's private key, unless you use -CaKeyHost or -ExcludeCaKey.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdMember[]</command:parameterValue>
         <dev:type>
@@ -16579,7 +16579,7 @@
         <maml:title>---------- Example 1: Define a cluster of three hosts ----------</maml:title>
         <dev:code>$topology = New-EtcdTopology infra0=10.0.0.6, infra1=10.0.0.7, infra2=10.0.0.8 -KubernetesVersion v1.36.3 -SshUser ubuntu</dev:code>
         <dev:remarks>
-          <maml:para>Uses the three hosts from the kubeadm guide.</maml:para>
+          <maml:para>Uses the three hosts from the kubeadm HA etcd guide.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -16788,7 +16788,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -16969,7 +16969,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -17358,7 +17358,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -17491,7 +17491,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -17996,7 +17996,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -18141,7 +18141,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -18263,7 +18263,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="PSPath">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder.</maml:para>
+            <maml:para>The staging folder, or a topology file that has its staging folder next to it.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -18322,7 +18322,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="PSPath">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder.</maml:para>
+            <maml:para>The staging folder, or a topology file that has its staging folder next to it.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -18381,7 +18381,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue, ByPropertyName)" position="0" aliases="PSPath">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder.</maml:para>
+          <maml:para>The staging folder, or a topology file that has its staging folder next to it.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -18626,7 +18626,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until each change is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -18698,7 +18698,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -18819,7 +18819,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait until each change is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -18891,7 +18891,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -19036,7 +19036,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until it is safe to restart each member, for the kubelet to start etcd, and for the cluster to become healthy. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>The timeout for each of three waits in a member's restart: until the restart is safe, until the kubelet has started etcd, and until the cluster is healthy. If the kubelet delays etcd's start because of earlier crashes (crash back-off), the cmdlet restarts the kubelet to end the delay. Restarting the kubelet stops no container. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -19108,7 +19108,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -19169,7 +19169,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait until it is safe to restart each member, for the kubelet to start etcd, and for the cluster to become healthy. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>The timeout for each of three waits in a member's restart: until the restart is safe, until the kubelet has started etcd, and until the cluster is healthy. If the kubelet delays etcd's start because of earlier crashes (crash back-off), the cmdlet restarts the kubelet to end the delay. Restarting the kubelet stops no container. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -19241,7 +19241,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -19506,7 +19506,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -19555,7 +19555,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>Backup</maml:name>
           <maml:description>
-            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Without -Topology, the command uses the topology that was saved with the backup.</maml:para>
+            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Also specify the current topology file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
           <dev:type>
@@ -19684,7 +19684,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -19840,7 +19840,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -19901,7 +19901,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
         <maml:name>Backup</maml:name>
         <maml:description>
-          <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Without -Topology, the command uses the topology that was saved with the backup.</maml:para>
+          <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Also specify the current topology file.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
         <dev:type>
@@ -20045,7 +20045,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -20121,9 +20121,9 @@
       </command:example>
       <command:example>
         <maml:title>---------- Example 2: Restore the newest backup in a folder ----------</maml:title>
-        <dev:code>(Get-EtcdBackup ./backups)[0] | Restore-EtcdCluster -ClusterName prod</dev:code>
+        <dev:code>(Get-EtcdBackup ./backups)[0] | Restore-EtcdCluster ./etcd.yaml -ClusterName prod</dev:code>
         <dev:remarks>
-          <maml:para>Uses the topology that was saved with the backup. Add -Topology to use the current topology file instead.</maml:para>
+          <maml:para>Get-EtcdBackup lists the newest backup first. The restore records the new cluster ID in etcd.yaml.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -20203,7 +20203,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+            <maml:para>Restarts the member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20231,7 +20231,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until each change is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -20303,7 +20303,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20364,7 +20364,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+            <maml:para>Restarts the member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20392,7 +20392,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until each change is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -20464,7 +20464,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20537,7 +20537,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+          <maml:para>Restarts the member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -20561,7 +20561,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait until each change is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -20633,7 +20633,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -20767,7 +20767,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for a member to become healthy. A member that was stopped for a long time needs longer to catch up. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for a member to become healthy. Specify a duration such as 90s or 5m, or a number of seconds. A member that was stopped for a long time needs longer to catch up. If etcd is in CrashLoopBackOff, the cmdlet restarts the kubelet to end the back-off delay. Restarting the kubelet does not stop any container.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -20839,7 +20839,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20888,7 +20888,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for a member to become healthy. A member that was stopped for a long time needs longer to catch up. If etcd is in the kubelet's crash back-off, the kubelet is restarted to clear it; that stops no container. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for a member to become healthy. Specify a duration such as 90s or 5m, or a number of seconds. A member that was stopped for a long time needs longer to catch up. If etcd is in CrashLoopBackOff, the cmdlet restarts the kubelet to end the back-off delay. Restarting the kubelet does not stop any container.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -20960,7 +20960,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -21166,7 +21166,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21299,7 +21299,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -21461,7 +21461,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</maml:para>
+            <maml:para>Connects to each member's client port through an SSH tunnel to the member's host, even if the topology does not set throughSsh.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -21512,7 +21512,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of the client certificate, in PEM format. The default is the certificate in the staging folder that -Client selects.</maml:para>
+            <maml:para>The path of the client certificate, in PEM format. By default, the certificate is read from the staging folder, and -Client determines which certificate is read.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21524,7 +21524,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyPath</maml:name>
           <maml:description>
-            <maml:para>The path of the client key, in PEM format. The default is the key in the staging folder that -Client selects.</maml:para>
+            <maml:para>The path of the client certificate's private key, in PEM format. By default, the key is read from the staging folder, and -Client determines which key is read.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21584,7 +21584,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21657,7 +21657,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</maml:para>
+            <maml:para>Connects to each member's client port through an SSH tunnel to the member's host, even if the topology does not set throughSsh.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -21708,7 +21708,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The path of the client certificate, in PEM format. The default is the certificate in the staging folder that -Client selects.</maml:para>
+            <maml:para>The path of the client certificate, in PEM format. By default, the certificate is read from the staging folder, and -Client determines which certificate is read.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21720,7 +21720,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeyPath</maml:name>
           <maml:description>
-            <maml:para>The path of the client key, in PEM format. The default is the key in the staging folder that -Client selects.</maml:para>
+            <maml:para>The path of the client certificate's private key, in PEM format. By default, the key is read from the staging folder, and -Client determines which key is read.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21780,7 +21780,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -21855,7 +21855,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
         <maml:description>
-          <maml:para>Reaches the client port through each host's SSH connection, even if the topology does not set throughSsh.</maml:para>
+          <maml:para>Connects to each member's client port through an SSH tunnel to the member's host, even if the topology does not set throughSsh.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -21903,7 +21903,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CertificatePath</maml:name>
         <maml:description>
-          <maml:para>The path of the client certificate, in PEM format. The default is the certificate in the staging folder that -Client selects.</maml:para>
+          <maml:para>The path of the client certificate, in PEM format. By default, the certificate is read from the staging folder, and -Client determines which certificate is read.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -21915,7 +21915,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeyPath</maml:name>
         <maml:description>
-          <maml:para>The path of the client key, in PEM format. The default is the key in the staging folder that -Client selects.</maml:para>
+          <maml:para>The path of the client certificate's private key, in PEM format. By default, the key is read from the staging folder, and -Client determines which key is read.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -21975,7 +21975,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -22183,7 +22183,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -22293,7 +22293,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -22404,7 +22404,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -22432,7 +22432,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>An etcd endpoint that is in a control plane's configuration or is missing from it. This type has no Member property, so piping it to another cmdlet selects the whole cluster.</maml:para>
+          <maml:para>An etcd endpoint that a Kubernetes control plane is configured to use, or a member's endpoint that is missing from the control plane's configuration. This type has no Member property, so a cmdlet that receives it from the pipeline works on the whole cluster.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -22540,7 +22540,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how you will let Install-EtcdCluster handle etcd data that an earlier member left on a host. With MoveAside or Adopt, data that the installation will move aside or adopt is not reported as an error.</maml:para>
+            <maml:para>The -StaleData value that you intend to pass to Install-EtcdCluster. That value decides what happens to etcd data that an earlier member left on a host. With MoveAside or Adopt, this cmdlet does not report an error for data that the installation would move aside or adopt.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -22568,7 +22568,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to check in parallel. The hosts of one cluster are always checked together.</maml:para>
+            <maml:para>The maximum number of hosts to check in parallel. All hosts of one cluster are always checked at the same time, even if their number exceeds this limit.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -22639,7 +22639,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -22693,7 +22693,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies how you will let Install-EtcdCluster handle etcd data that an earlier member left on a host. With MoveAside or Adopt, data that the installation will move aside or adopt is not reported as an error.</maml:para>
+            <maml:para>The -StaleData value that you intend to pass to Install-EtcdCluster. That value decides what happens to etcd data that an earlier member left on a host. With MoveAside or Adopt, this cmdlet does not report an error for data that the installation would move aside or adopt.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -22721,7 +22721,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThrottleLimit</maml:name>
           <maml:description>
-            <maml:para>The maximum number of hosts to check in parallel. The hosts of one cluster are always checked together.</maml:para>
+            <maml:para>The maximum number of hosts to check in parallel. All hosts of one cluster are always checked at the same time, even if their number exceeds this limit.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -22781,7 +22781,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -22832,7 +22832,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies how you will let Install-EtcdCluster handle etcd data that an earlier member left on a host. With MoveAside or Adopt, data that the installation will move aside or adopt is not reported as an error.</maml:para>
+          <maml:para>The -StaleData value that you intend to pass to Install-EtcdCluster. That value decides what happens to etcd data that an earlier member left on a host. With MoveAside or Adopt, this cmdlet does not report an error for data that the installation would move aside or adopt.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -22856,7 +22856,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThrottleLimit</maml:name>
         <maml:description>
-          <maml:para>The maximum number of hosts to check in parallel. The hosts of one cluster are always checked together.</maml:para>
+          <maml:para>The maximum number of hosts to check in parallel. All hosts of one cluster are always checked at the same time, even if their number exceeds this limit.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -22928,7 +22928,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -23110,7 +23110,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23208,7 +23208,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23307,7 +23307,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -23505,7 +23505,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23623,7 +23623,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -23734,7 +23734,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -23911,7 +23911,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if every file is verified, HashCheck is not Mismatch (with -Topology), and etcd returned the snapshot's data (with -Boot).</maml:para>
+            <maml:para>Returns one Boolean instead of a result for each snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, no snapshot's hash may differ from the cluster's hash. With -Boot, the temporary etcd must also return the snapshot's data.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24018,7 +24018,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if every file is verified, HashCheck is not Mismatch (with -Topology), and etcd returned the snapshot's data (with -Boot).</maml:para>
+            <maml:para>Returns one Boolean instead of a result for each snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, no snapshot's hash may differ from the cluster's hash. With -Boot, the temporary etcd must also return the snapshot's data.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24138,7 +24138,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if every file is verified, HashCheck is not Mismatch (with -Topology), and etcd returned the snapshot's data (with -Boot).</maml:para>
+          <maml:para>Returns one Boolean instead of a result for each snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, no snapshot's hash may differ from the cluster's hash. With -Boot, the temporary etcd must also return the snapshot's data.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24292,7 +24292,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
+            <maml:para>The Kubernetes version that determines the upgrade's target. The target is the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24304,7 +24304,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Allows the previous etcd minor version as the target, like Update-EtcdCluster -Downgrade.</maml:para>
+            <maml:para>Checks a downgrade: allows the target to be one etcd minor version older than the current version, like Update-EtcdCluster -Downgrade.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24374,7 +24374,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24413,7 +24413,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
+            <maml:para>The Kubernetes version that determines the upgrade's target. The target is the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24425,7 +24425,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Allows the previous etcd minor version as the target, like Update-EtcdCluster -Downgrade.</maml:para>
+            <maml:para>Checks a downgrade: allows the target to be one etcd minor version older than the current version, like Update-EtcdCluster -Downgrade.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24495,7 +24495,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24534,7 +24534,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
+          <maml:para>The Kubernetes version that determines the upgrade's target. The target is the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -24546,7 +24546,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Downgrade</maml:name>
         <maml:description>
-          <maml:para>Allows the previous etcd minor version as the target, like Update-EtcdCluster -Downgrade.</maml:para>
+          <maml:para>Checks a downgrade: allows the target to be one etcd minor version older than the current version, like Update-EtcdCluster -Downgrade.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24618,7 +24618,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -24803,7 +24803,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24924,7 +24924,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -25138,7 +25138,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -25271,7 +25271,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -25459,7 +25459,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -25568,7 +25568,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -25930,7 +25930,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26027,7 +26027,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -26280,7 +26280,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26449,7 +26449,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -26605,7 +26605,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Phase</maml:name>
           <maml:description>
-            <maml:para>The phase of the CA rotation to run: TrustBoth, Reissue or RemoveOldCa. It must be the phase that was started last, or the next one. By default, all remaining phases run.</maml:para>
+            <maml:para>Runs only one phase of the CA rotation. The phases are, in order: TrustBoth, Reissue and RemoveOldCa. You can repeat the most recently started phase or run the phase that follows it. By default, all remaining phases run.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">All</command:parameterValue>
@@ -26653,7 +26653,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AbandonUnfinished</maml:name>
           <maml:description>
-            <maml:para>Starts a new CA rotation although the hosts record an unfinished one. Use this switch, with an empty staging folder, only if the staging folder of the unfinished rotation is lost. That rotation can then be neither finished nor undone.</maml:para>
+            <maml:para>Starts a new CA rotation even though the hosts show that an earlier rotation is unfinished. Use this switch only if you have lost the staging folder of the earlier rotation, because that rotation cannot be finished or undone without the folder. Specify an empty staging folder for the new rotation.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26664,7 +26664,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KnownClient</maml:name>
           <maml:description>
-            <maml:para>The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a certificate that the new CA signed. With -Undo, the same applies to the old CA.</maml:para>
+            <maml:para>The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a certificate that the new CA signed. With -Undo, each must instead trust the old CA and have a certificate that the old CA signed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">IPAddress[]</command:parameterValue>
           <dev:type>
@@ -26676,7 +26676,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until it is safe to restart each member, for the cluster to become healthy afterwards, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>The timeout for each of these waits: until a member can be restarted safely, until the cluster is healthy after that restart, and until an API server has restarted. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -26736,7 +26736,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26796,7 +26796,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KnownClient</maml:name>
           <maml:description>
-            <maml:para>The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a certificate that the new CA signed. With -Undo, the same applies to the old CA.</maml:para>
+            <maml:para>The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a certificate that the new CA signed. With -Undo, each must instead trust the old CA and have a certificate that the old CA signed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">IPAddress[]</command:parameterValue>
           <dev:type>
@@ -26808,7 +26808,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until it is safe to restart each member, for the cluster to become healthy afterwards, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>The timeout for each of these waits: until a member can be restarted safely, until the cluster is healthy after that restart, and until an API server has restarted. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -26868,7 +26868,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -26929,7 +26929,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Phase</maml:name>
         <maml:description>
-          <maml:para>The phase of the CA rotation to run: TrustBoth, Reissue or RemoveOldCa. It must be the phase that was started last, or the next one. By default, all remaining phases run.</maml:para>
+          <maml:para>Runs only one phase of the CA rotation. The phases are, in order: TrustBoth, Reissue and RemoveOldCa. You can repeat the most recently started phase or run the phase that follows it. By default, all remaining phases run.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdCaRotationPhase</command:parameterValue>
         <dev:type>
@@ -26965,7 +26965,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AbandonUnfinished</maml:name>
         <maml:description>
-          <maml:para>Starts a new CA rotation although the hosts record an unfinished one. Use this switch, with an empty staging folder, only if the staging folder of the unfinished rotation is lost. That rotation can then be neither finished nor undone.</maml:para>
+          <maml:para>Starts a new CA rotation even though the hosts show that an earlier rotation is unfinished. Use this switch only if you have lost the staging folder of the earlier rotation, because that rotation cannot be finished or undone without the folder. Specify an empty staging folder for the new rotation.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26977,7 +26977,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KnownClient</maml:name>
         <maml:description>
-          <maml:para>The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a certificate that the new CA signed. With -Undo, the same applies to the old CA.</maml:para>
+          <maml:para>The IP addresses of etcd clients whose certificates you update yourself. Each of these clients must trust the new CA and have a certificate that the new CA signed. With -Undo, each must instead trust the old CA and have a certificate that the old CA signed.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">IPAddress[]</command:parameterValue>
         <dev:type>
@@ -26989,7 +26989,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait until it is safe to restart each member, for the cluster to become healthy afterwards, and for each API server to restart. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>The timeout for each of these waits: until a member can be restarted safely, until the cluster is healthy after that restart, and until an API server has restarted. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -27049,7 +27049,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -27206,7 +27206,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Allows a downgrade to the previous etcd minor version. The cluster must run etcd 3.6 or later, which converts its data to the older format first.</maml:para>
+            <maml:para>Allows a downgrade to the previous etcd minor version. The cluster must currently run etcd 3.6 or later. etcd converts its data to the older format before the older version is installed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27252,7 +27252,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+            <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27328,7 +27328,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27401,7 +27401,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Downgrade</maml:name>
           <maml:description>
-            <maml:para>Allows a downgrade to the previous etcd minor version. The cluster must run etcd 3.6 or later, which converts its data to the older format first.</maml:para>
+            <maml:para>Allows a downgrade to the previous etcd minor version. The cluster must currently run etcd 3.6 or later. etcd converts its data to the older format before the older version is installed.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27447,7 +27447,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+            <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27523,7 +27523,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27572,7 +27572,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Undo</maml:name>
           <maml:description>
-            <maml:para>Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for example after -HoldLast or a failure. If etcd no longer reports an unfinished downgrade and the staging folder is lost, specify the etcd version to return to with -EtcdVersion instead.</maml:para>
+            <maml:para>Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for example after -HoldLast or a failure. To detect an unfinished downgrade, -Undo needs either etcd's downgrade status or the record in the staging folder. If both are gone, use -EtcdVersion with the previous etcd version instead of -Undo.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27607,7 +27607,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+            <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27683,7 +27683,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27756,7 +27756,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Undo</maml:name>
         <maml:description>
-          <maml:para>Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for example after -HoldLast or a failure. If etcd no longer reports an unfinished downgrade and the staging folder is lost, specify the etcd version to return to with -EtcdVersion instead.</maml:para>
+          <maml:para>Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for example after -HoldLast or a failure. To detect an unfinished downgrade, -Undo needs either etcd's downgrade status or the record in the staging folder. If both are gone, use -EtcdVersion with the previous etcd version instead of -Undo.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27768,7 +27768,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Downgrade</maml:name>
         <maml:description>
-          <maml:para>Allows a downgrade to the previous etcd minor version. The cluster must run etcd 3.6 or later, which converts its data to the older format first.</maml:para>
+          <maml:para>Allows a downgrade to the previous etcd minor version. The cluster must currently run etcd 3.6 or later. etcd converts its data to the older format before the older version is installed.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27816,7 +27816,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+          <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27888,7 +27888,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -28046,7 +28046,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The member whose copy of the API server's client certificate is sent to the control plane hosts. Any member can be used. A control plane host that is also a member keeps its own certificate.</maml:para>
+            <maml:para>The member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any of them works. A control plane host that also runs an etcd member keeps that member's certificate.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -28070,7 +28070,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowOtherCluster</maml:name>
           <maml:description>
-            <maml:para>Also updates an API server that currently uses none of the members.</maml:para>
+            <maml:para>Also updates an API server whose current etcd endpoints include none of this cluster's members. By default, such an API server is refused, because it uses another etcd cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -28140,7 +28140,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+            <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -28189,7 +28189,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The member whose copy of the API server's client certificate is sent to the control plane hosts. Any member can be used. A control plane host that is also a member keeps its own certificate.</maml:para>
+          <maml:para>The member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any of them works. A control plane host that also runs an etcd member keeps that member's certificate.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -28213,7 +28213,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowOtherCluster</maml:name>
         <maml:description>
-          <maml:para>Also updates an API server that currently uses none of the members.</maml:para>
+          <maml:para>Also updates an API server whose current etcd endpoints include none of this cluster's members. By default, such an API server is refused, because it uses another etcd cluster.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -28285,7 +28285,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is etcd-staging next to the topology file, or in the current location if there is no file.</maml:para>
+          <maml:para>The staging folder on the workstation, which holds configurations, certificates and private keys. The default is the folder etcd-staging next to the topology file. If the topology was not read from a file, the default is etcd-staging in the current location.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>

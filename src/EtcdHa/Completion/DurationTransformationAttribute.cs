@@ -49,7 +49,7 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
             throw new ArgumentTransformationMetadataException($"'{text}' has no unit. {Forms}");
         }
 
-        return TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time)
+        return TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time) && time >= TimeSpan.Zero
             ? time
             : throw new ArgumentTransformationMetadataException($"'{text}' is not a duration. {Forms}");
     }

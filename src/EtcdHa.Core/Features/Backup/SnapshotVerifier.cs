@@ -103,7 +103,7 @@ internal static class SnapshotVerifier
             Keys = booted.Keys,
             DataHash = booted.Hash.Hash,
             // For a snapshot without any keys, expect revision 1, because an etcd that has never stored a key reports revision 1.
-            HasSameData = booted.Hash.LatestRevision == Math.Max(1, RevisionOf(snapshot)) && booted.Keys == snapshot.Keys
+            HasSameData = booted.Hash.LatestRevision == RevisionOf(snapshot) && booted.Keys == snapshot.Keys
                 && booted.Hash.Hash == HashOf(snapshot, booted.Hash.CompactRevision, cancellationToken),
             Duration = Stopwatch.GetElapsedTime(start),
         };
@@ -122,7 +122,8 @@ internal static class SnapshotVerifier
         return new KeyHistory(file, RevisionOf(snapshot), snapshot.Entries ?? 0, cancellationToken).Hash(compactRevision);
     }
 
-    private static long RevisionOf(EtcdSnapshot snapshot) => Math.Max(snapshot.Revision ?? 0, snapshot.CompactRevision ?? 0);
+    // An etcd without keys is at revision 1. Never return 0, which etcd reads as "the latest revision".
+    private static long RevisionOf(EtcdSnapshot snapshot) => Math.Max(1, Math.Max(snapshot.Revision ?? 0, snapshot.CompactRevision ?? 0));
 
     private static FileStream Open(string path)
     {

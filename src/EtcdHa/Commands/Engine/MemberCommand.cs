@@ -54,6 +54,11 @@ public abstract class MemberCommand : AsyncCmdlet
         return isStaging ? folder : Path.Combine(folder, StagingName);
     }
 
+    /// <summary>Returns the default staging folder of a topology file. Any other path is returned unchanged.</summary>
+    /// <param name="path">An absolute path.</param>
+    internal static string StagingFolderAt(string path)
+        => File.Exists(path) && TopologyStore.TryLoad(path) is { } topology ? DefaultStagingOf(topology) : path;
+
     /// <summary>
     /// The description of the action that -WhatIf and -Confirm show for each member; null if the cmdlet does not confirm members
     /// individually.

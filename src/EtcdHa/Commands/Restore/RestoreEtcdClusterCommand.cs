@@ -37,8 +37,8 @@ namespace EtcdHa.Commands;
 /// </example>
 /// <example>
 /// <summary>Restore the newest backup in a folder</summary>
-/// <code>(Get-EtcdBackup ./backups)[0] | Restore-EtcdCluster -ClusterName prod</code>
-/// <para>Uses the topology that was saved with the backup. Add -Topology to use the current topology file instead.</para>
+/// <code>(Get-EtcdBackup ./backups)[0] | Restore-EtcdCluster ./etcd.yaml -ClusterName prod</code>
+/// <para>Get-EtcdBackup lists the newest backup first. The restore records the new cluster ID in etcd.yaml.</para>
 /// </example>
 /// <example>
 /// <summary>Restore from the only member that still has its data</summary>
@@ -61,8 +61,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), ValidateNotNullOrEmpty]
     public string SnapshotPath { get; set; } = "";
 
-    /// <summary>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Without -Topology, the command uses the topology that
-    /// was saved with the backup.</summary>
+    /// <summary>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Also specify the current topology file.</summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfBackup), ValidateNotNull]
     public EtcdBackup? Backup { get; set; }
 
@@ -121,6 +120,12 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 
     private protected override void Collect()
     {
+        // The backup's own copy of the topology may be old, and the restore could not record the new cluster ID in the operator's file.
+        if (Backup is not null && ReferenceEquals(Topology, Backup.Topology) && Topology.Path is null)
+        {
+            throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, Backup.Path);
+        }
+
         string path = Backup?.Path ?? SnapshotPath;
         string? file = path.Length > 0 ? FilePaths.Existing(this, path, literal: true)[0] : null;
         _snapshotPath = _snapshotPath is null || _snapshotPath == file

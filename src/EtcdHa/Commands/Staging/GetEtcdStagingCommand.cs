@@ -23,7 +23,8 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdStaging))]
 public sealed class GetEtcdStagingCommand : PSCmdlet
 {
-    /// <summary>The staging folders. Wildcards are allowed. The default is all staging folders in the current location.</summary>
+    /// <summary>The staging folders, or topology files that have their staging folder next to them. Wildcards are allowed. The default is
+    /// all staging folders in the current location.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("PSPath")]
     [SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "all staging folders in the current location")]
@@ -44,7 +45,7 @@ public sealed class GetEtcdStagingCommand : PSCmdlet
             this.Attempt(path, () =>
             {
                 bool isLiteral = Directory.Exists(FilePaths.New(this, path));
-                FilePaths.Existing(this, path, isLiteral).ToList().ForEach(Show);
+                FilePaths.Existing(this, path, isLiteral).Select(MemberCommand.StagingFolderAt).ToList().ForEach(Show);
             });
         }
     }

@@ -34,7 +34,7 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
 
     private readonly List<(string Path, string Given)> _folders = [];
 
-    /// <summary>The staging folder.</summary>
+    /// <summary>The staging folder, or a topology file that has its staging folder next to it.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("PSPath")]
     [ValidateNotNullOrEmpty]
@@ -59,10 +59,11 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
         {
             // Only remember the staging folder's path here. Its files are removed later, in EndProcessing, because the previous cmdlet in
             // the pipeline may still need them to process more members.
-            string path = FilePaths.New(this, StagingPath);
+            string given = FilePaths.New(this, StagingPath);
+            string path = MemberCommand.StagingFolderAt(given);
             if (!_folders.Exists(f => f.Path == path))
             {
-                _folders.Add((path, StagingPath));
+                _folders.Add((path, path == given ? StagingPath : path));
             }
         });
     }

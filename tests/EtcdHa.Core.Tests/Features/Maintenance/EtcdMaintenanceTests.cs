@@ -1,6 +1,7 @@
 using EtcdHa.Core.Cluster.Etcd;
 using EtcdHa.Core.Cluster.Quorum;
 using EtcdHa.Core.Engine;
+using EtcdHa.Core.Features.Backup;
 using EtcdHa.Core.Features.Maintenance;
 using EtcdHa.Core.Tests.Engine;
 using Etcdserverpb;
@@ -50,6 +51,23 @@ public sealed class EtcdMaintenanceTests
             Assert.All(topology.Members, m => Assert.InRange(Defragmentation.Of(view, m).SizeBefore, 1, Quota / 4));
             Assert.All(topology.Members, m => Assert.Equal(Quota, Defragmentation.Of(view, m).Quota));
             await health.CallAsync(topology, topology.Members[0], Put("b", 125_000), Token);
+        });
+    }
+
+    [Fact]
+    public async Task A_snapshot_without_keys_still_matches_the_members_after_the_first_write()
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(size: 1);
+        EtcdTopology topology = cluster.Topology;
+        await cluster.CareAsync(async (_, etcd, quorumGuard, _) =>
+        {
+            string path = Path.Combine(cluster.StagingPath, "empty.db");
+            EtcdSnapshot snapshot = await SnapshotDownload.SaveAsync(etcd, topology, topology.Members[0], path, null, Token);
+            await etcd.CallAsync(topology, topology.Members[0], Put("a", 10), Token);
+
+            snapshot = await SnapshotVerifier.CompareAsync(etcd, await quorumGuard.ObserveAsync([], Token), snapshot, Assert.Fail, Token);
+
+            Assert.Equal(EtcdSnapshotHashCheck.Match, snapshot.HashCheck);
         });
     }
 

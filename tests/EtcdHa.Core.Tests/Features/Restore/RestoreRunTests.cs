@@ -77,7 +77,7 @@ public sealed class RestoreRunTests : IAsyncDisposable
 
         Assert.Empty((await RestoreAsync(Survivor with { MayKeepRevision = true })).Errors);
 
-        Assert.Contains(_warnings, warning => warning.Contains("Revisions", StringComparison.Ordinal));
+        Assert.Contains(_warnings, warning => warning.Contains("revision", StringComparison.Ordinal));
         Assert.All(Hosts, host => Assert.DoesNotContain("--bump-revision", host.Read(RestoreLog), StringComparison.Ordinal));
     }
 

@@ -475,7 +475,7 @@ public sealed class TopologyRulesTests
         string warning = Assert.Single(Accepted(t => Twice(t) with { ImageTag = "3.6.8-0" }), w => w.Contains($"'{taken}'", StringComparison.Ordinal));
 
         Wording.Approve(warning);
-        Assert.EndsWith($"Ignored: '{other}'.", warning, StringComparison.Ordinal);
+        Assert.EndsWith($"'{other}'.", warning, StringComparison.Ordinal);
         Assert.Equal($"--heartbeat-interval={taken}", EtcdPodSpec.Of(KubeadmEtcdConfig.Of(Twice(Samples.Page()), Samples.Page().Members[0])).Command.Last(a => a.Contains("heartbeat", StringComparison.Ordinal)));
     }
 

@@ -119,6 +119,9 @@ public sealed class SurfaceTests : CommandTest
         // The file is read, so the path was bound and the unquoted name was accepted.
         Assert.Equal(["SnapshotRejected"], Session.Invoke($"$backups[0] | {Restore}").ErrorIds);
         Assert.Equal(["RestoreSourceAmbiguous"], Session.Invoke($"$backups | {Restore}").ErrorIds);
+
+        Session.Runspace.SessionStateProxy.SetVariable("saved", BackupAt("a.db") with { Topology = One<EtcdTopology>(WithoutSsh) });
+        Assert.Equal(["RestoreTopologyRequired"], Session.Invoke("$saved | Restore-EtcdCluster -ClusterName x -Confirm:$false").ErrorIds);
     }
 
     [Fact]
@@ -142,6 +145,17 @@ public sealed class SurfaceTests : CommandTest
         warns,
         Session.Invoke($"{WithoutSsh} -CertificateValidity 7d | Update-EtcdCertificate -Within {within} -WhatIf").Warnings
             .Any(warning => warning.Contains("certificateValidityPeriod", StringComparison.Ordinal)));
+
+    [Fact]
+    public void The_staging_cmdlets_take_a_topology_path()
+    {
+        Run(Exported + "$null = New-EtcdKubeadmConfig ./etcd.yaml | New-EtcdCertificateSet");
+        Assert.True(One<EtcdStaging>("Get-EtcdStaging ./etcd.yaml").HasMemberKeys);
+        Assert.False(One<EtcdStaging>("Remove-EtcdStaging ./etcd.yaml -KeepCaKey -Confirm:$false; Get-EtcdStaging ./etcd.yaml").HasMemberKeys);
+    }
+
+    [Fact]
+    public void A_negative_timeout_is_refused() => Assert.NotEmpty(Session.Invoke("New-EtcdSshTarget h -ConnectTimeout '-5'").Errors);
 
     private EtcdBackup BackupAt(string name)
     {
