@@ -71,7 +71,7 @@ public sealed class RestoreTests(OwnClusters clusters) : IDisposable
         string staging = _session.Get<string>("staging").Single();
         Wipe([.. _hosts]);
 
-        Assert.Equal((EtcdRecoveryMethod.RestoreFromSnapshot, staging + ".db"), Ways($"-SnapshotPath '{staging}.db'").First());
+        Assert.Equal((EtcdRecoveryMethod.RestoreFromSnapshot, staging + ".db"), Ways($"-BackupPath '{staging}.db'").First());
 
         string script = staging + ".ps1";
         File.WriteAllText(script, $$"""
