@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// certificates, one from the old CA and one from the new CA. These certificates are valid for one hour and are never copied to a host.
 /// They have no SANs, because etcd rejects a peer whose SANs do not include its source address.
 /// </summary>
-/// <param name="targetCaClient">Credentials signed by the CA that remains after the rotation, or null if that CA's key is not in the staging
-/// folder.</param>
+/// <param name="targetCaClient">Credentials signed by the CA that remains after the rotation, or null if that CA's key is not in the
+/// staging folder.</param>
 /// <param name="outgoingCaClient">Credentials signed by the CA that the rotation removes, or null if that CA's key is not in the staging
 /// folder.</param>
 internal sealed class CaProbes(
