@@ -176,7 +176,7 @@ public sealed class HostPreflightTests : IClassFixture<EmptyHosts>, IDisposable
     {
         Assert.All(Check().Where(r => r.Check == EtcdHostCheckKind.Kubeadm), r => Assert.Equal(EtcdCheckSeverity.Information, r.Severity));
         using IDisposable other = Host.Plant("printf '#!/bin/sh\\necho v1.30.14\\n' > /usr/local/bin/kubeadm; chmod 755 /usr/local/bin/kubeadm", "rm -f /usr/local/bin/kubeadm");
-        EtcdHostCheck[] rows = [.. Check("-SkipDiskLatency -Generator Kubeadm").Where(r => r.Check == EtcdHostCheckKind.Kubeadm)];
+        EtcdHostCheck[] rows = [.. Check("-SkipDiskLatency -Generator Kubeadm").Where(r => r.Check == EtcdHostCheckKind.Kubeadm).OrderBy(r => r.Member.Name, StringComparer.Ordinal)];
         Assert.Equal(["KubeadmNotFound", null, "KubeadmNotFound"], rows.Select(r => r.ErrorId));
         Assert.Equal((EtcdCheckSeverity.Warning, "v1.30.14"), (rows[1].Severity, rows[1].Value));
     }
