@@ -303,7 +303,7 @@ function Invoke-Package {
 function Invoke-Docs {
     Invoke-Build src/EtcdHa.HelpBuilder @('-c', $Configuration, '-p:RunAnalyzers=false')
     $site = "$root/output/site"
-    if (Test-Path $site) { Remove-Item $site -Recurse }
+    if (Test-Path $site) { Remove-Item $site -Recurse -Force }
     # dotnet finds the DocFX version through the current folder. DocFX reports a broken link as a warning.
     Push-Location $root
     try { Invoke-Program dotnet tool exec -y docfx '--' build docfx.json --warningsAsErrors --logLevel warning }
