@@ -55,7 +55,8 @@ internal sealed class AboutTopic
         Block[] blocks = [.. Markdown.Parse(_page.Markdown, Pipeline).Where(IsVisible)];
         if (blocks is not [HeadingBlock { Level: 1 } title, ParagraphBlock summary, .. Block[] body])
         {
-            throw new InvalidDataException($"{_page.Path} has a topic comment, so it must start with '# Title' and a summary paragraph.");
+            throw new InvalidDataException(
+                $"The page {_page.Path} is marked as a help topic, so it must start with '# Title' and a summary paragraph.");
         }
 
         List<string> lines =

@@ -73,7 +73,8 @@ internal static class TopologyRecorder
         }
         catch (EtcdHaException e)
         {
-            warn($"The topology file was not updated. {e.Message} Fix that, then run: {CommandText.Refresh(topology, stagingPath)}");
+            warn($"The topology file was not updated. {e.Message} "
+                + $"Fix this error, then update the file by running: {CommandText.Refresh(topology, stagingPath)}");
         }
     }
 }

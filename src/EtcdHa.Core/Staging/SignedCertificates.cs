@@ -77,7 +77,8 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         (EtcdMember member, string name) = (request.Member, request.Profile.Name);
         string place = folder.CertificatePath(member, name);
         _warnings.AddRange(CertificateChecks.ExtraSansAndUsages(pem, request.Profile)
-            .Select(more => $"{path}: the certificate {name} of member {member}: {more}. etcd still accepts this certificate."));
+            .Select(more => $"{path}: the certificate {name} of member {member} differs from the expected certificate ({more}). "
+                + "etcd still accepts this certificate."));
         _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), ca);
         _files.Protect(folder.KeyPath(member, name));
         EtcdChange status = _files.WriteText(place, pem);

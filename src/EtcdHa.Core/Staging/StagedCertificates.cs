@@ -196,7 +196,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             pem is not null ? CertificateChecks.CheckLeaf(pem, compared, ca.CertificatePem, profile, topology.KeyAlgorithm, now)
             : publicHalf is null ? []
             : key is null ? [publicHalf.Problem!]
-            : key.Algorithm != topology.KeyAlgorithm ? [$"the key has no certificate, and {WrongAlgorithm(key, topology)}"]
+            : key.Algorithm != topology.KeyAlgorithm ? [$"the private key has no certificate, and {WrongAlgorithm(key, topology)}"]
             : [];
         return new Leaf(profile, pem, publicHalf is not null, findings);
     }

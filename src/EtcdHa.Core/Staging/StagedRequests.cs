@@ -98,7 +98,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             : publicHalf.Problem is { } problem ? $"{profile.KeyFile}: {problem}"
             : key!.Algorithm != topology.KeyAlgorithm ? $"{profile.KeyFile}: {StagedCertificates.WrongAlgorithm(key, topology)}"
             : certificate is not null && !CertificateChecks.IsKeyOf(certificate, publicHalf)
-                ? $"{profile.CertificateFile}: the key belongs to another certificate"
+                ? $"{profile.CertificateFile}: the certificate does not match its private key"
             : null;
         List<string> findings = finding is null ? [] : [finding];
         if (request is not null && publicHalf?.PublicKeyInfo is not null

@@ -42,8 +42,8 @@ public sealed record EtcdDataComparison : ICompactJson
     public string Finding => State switch
     {
         EtcdDataState.Consistent => "the data matches",
-        EtcdDataState.Inconsistent => $"the data differs from the majority: run Repair-EtcdMember -Member {Name}",
-        EtcdDataState.NoMajority => "the members' data differs, and no majority shows which is correct. Do not restart any member",
+        EtcdDataState.Inconsistent => $"the member's data differs from the majority: run Repair-EtcdMember -Member {Name}",
+        EtcdDataState.NoMajority => "the members' data differs, and no majority of members has the same data. Do not restart any member",
         _ => $"not compared: {Reason}",
     };
 

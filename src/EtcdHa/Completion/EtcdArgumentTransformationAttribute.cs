@@ -37,7 +37,8 @@ public sealed class EtcdArgumentTransformationAttribute : ArgumentTransformation
         bool flag => flag ? "true" : "false",
         TimeSpan time => GoDuration.Format(time),
         IEnumerable and not string
-            => throw new ArgumentTransformationMetadataException("An argument takes only one value. Repeat the argument for each value."),
+            => throw new ArgumentTransformationMetadataException(
+                "The value of an etcd argument cannot be a list. To pass several values, specify the argument once for each value."),
         var other => Convert.ToString(other, CultureInfo.InvariantCulture) ?? "",
     };
 }

@@ -91,7 +91,8 @@ internal static class ErrorRecords
             ? Record(own, own.ErrorId, Category(own), own.Subject ?? target, place, own.RecommendedAction)
             : Record(exception, UnexpectedErrorId, ErrorCategory.NotSpecified, target, place, string.Format(
                 CultureInfo.InvariantCulture,
-                "This is a bug in EtcdHa or a problem on this machine ({0}). Run Get-Error to see where it occurred.",
+                "The cause is a bug in EtcdHa or a problem on this computer (exception type {0}). "
+                    + "Run Get-Error to see where the error occurred.",
                 exception.GetType().FullName));
     }
 

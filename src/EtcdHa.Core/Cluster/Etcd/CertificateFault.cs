@@ -87,7 +87,7 @@ internal static class CertificateFault
 
         if (found.HasFlag(X509ChainStatusFlags.NotValidForUsage))
         {
-            return $"is not for {side} authentication (extended key usage {side}Auth)";
+            return $"is not valid for {side} authentication (it lacks the extended key usage {side}Auth)";
         }
 
         return found == X509ChainStatusFlags.NoError ? null : $"is not accepted ({found})";

@@ -69,7 +69,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
 
         await stream.DisposeAsync();
-        throw new EtcdConnectionException("server does not offer HTTP/2, so it is not an etcd client port");
+        throw new EtcdConnectionException("the server does not offer HTTP/2, so the port is not an etcd client port");
     }
 
     /// <summary>

@@ -135,7 +135,7 @@ internal sealed class ClusterObserver(
         Endpoint = row.Endpoint,
         Healthy = false,
         Took = row.Took,
-        Error = $"a different member, {row.MemberId}, responds at this member's URL",
+        Error = $"a different etcd member (ID {row.MemberId}) responds at this member's URL",
     };
 
     private static EtcdEndpointHealth NeverStartedResult(EtcdClusterMember entry) => new()
@@ -152,7 +152,7 @@ internal sealed class ClusterObserver(
         EtcdMember? member, EtcdClusterMember? entry, EtcdEndpointHealth row, HostEtcd? host, string? clusterId)
     {
         (EtcdServingState service, string reason) = clusterId is not null && row.ClusterId is { } other && other != clusterId
-                ? (EtcdServingState.NotServing, $"the member belongs to another cluster, {other}")
+                ? (EtcdServingState.NotServing, $"the member belongs to another cluster (cluster ID {other})")
             : row.HasQuorum == true ? (EtcdServingState.Serving, "")
             : row.HasQuorum == false ? (EtcdServingState.NotServing, row.Healthy ? $"the member is a {row.Role}" : row.Error)
             : host is { Own.Count: 0 }

@@ -66,8 +66,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
         catch (EtcdHaException e)
         {
             _checkedAt[member.Name] = null;
-            log.Warning($"{member}: the kubelet's crash back-off could not be cleared, so etcd may start up to five minutes later. "
-                + e.Message);
+            log.Warning($"{member}: the kubelet's crash back-off could not be cleared, so the start of etcd may be delayed by up to "
+                + $"five minutes. {e.Message}");
         }
     }
 

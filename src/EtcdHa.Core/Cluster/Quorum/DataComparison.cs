@@ -26,7 +26,8 @@ internal static class DataComparison
             }
         }
 
-        return [.. rows.Select(r => r.Hash is null ? r : r with { Reason = "the members' compact revisions differed in every attempt" })];
+        return [.. rows.Select(r => r.Hash is null ? r
+            : r with { Reason = "on every attempt, the members were compacted to different revisions" })];
     }
 
     /// <summary>Throws unless all members hold the same data.</summary>
@@ -95,7 +96,7 @@ internal static class DataComparison
         foreach (EtcdDataComparison row in rows.Where(row => row.State != EtcdDataState.Consistent))
         {
             warn(row.State == EtcdDataState.Unknown
-                ? $"{row.Name}: the data could not be compared with the other members' ({row.Reason}). Run Compare-EtcdData."
+                ? $"{row.Name}: its data could not be compared with the other members' data ({row.Reason}). Run Compare-EtcdData."
                 : throw new EtcdClusterException(EtcdError.DataInconsistent, view.Quorum.Topology, $"{row.Name}: {row.Finding}")
                 {
                     Subject = view.Quorum.Topology,

@@ -85,7 +85,7 @@ internal sealed class QuorumGuard(
         if (locked <= all / 2 && !settings.MayLoseQuorum)
         {
             string names = string.Join(", ", members.Select(m => m.Name));
-            string why = $"only {locked} of {all} hosts are reachable over SSH, so another run could be changing the cluster";
+            string why = $"only {locked} of {all} hosts are reachable over SSH, so a concurrent EtcdHa run cannot be ruled out";
             throw new EtcdClusterException(
                 EtcdError.QuorumAtRisk, names, why, "Make a majority of the hosts reachable.")
             { Subject = topology };
@@ -271,7 +271,7 @@ internal sealed class QuorumGuard(
         }
         catch (EtcdHaException)
         {
-            log.Warning($"{member} was stopped, but its removal was not confirmed. Starting it again.");
+            log.Warning($"{member} was stopped, but its removal from the cluster was not confirmed. Starting the member again.");
             try
             {
                 await MemberStop.StartAsync(this, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken);
@@ -377,12 +377,12 @@ internal sealed class QuorumGuard(
                 await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Restart, member), cancellationToken);
             }
 
-            string? checkFailure = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
+            string? checkFailure = tool is null ? $"the host cannot run 'etcdutl check v2store' from the image {image}"
                 : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
             if (checkFailure is not null)
             {
                 log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {checkFailure}. "
-                    + "If etcd v2 clients ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
+                    + "If etcd v2 clients ever wrote to this cluster, run 'etcdutl check v2store' on a copy of the data first.");
             }
         }
         catch (EtcdHostException e) when (e.Id == EtcdError.EtcdV2StoreInUse)
@@ -497,7 +497,7 @@ internal sealed class QuorumGuard(
                 if (poll.IsExpired)
                 {
                     throw new EtcdClusterException(
-                        EtcdError.LeaderTransferFailed, leader.Name, "the member became leader again after every transfer")
+                        EtcdError.LeaderTransferFailed, leader.Name, "the member became leader again after every leadership transfer")
                     { Subject = leader };
                 }
 

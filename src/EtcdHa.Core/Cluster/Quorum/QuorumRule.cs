@@ -19,8 +19,8 @@ internal static class QuorumRule
     public static readonly TimeSpan StabilityPeriod = TimeSpan.FromSeconds(5);
 
     private const string UnreachableRemedy =
-        "Make the members reachable on their client port or over SSH, or pass the cluster's staging folder "
-        + "with -StagingPath. Then run the command again. The quorum may depend on a member that cannot be queried.";
+        "The quorum may depend on a member that cannot be queried. Make the members reachable on their client port or over SSH, "
+        + "or pass the cluster's staging folder with -StagingPath. Then run the command again.";
 
     /// <summary>Decides whether it is safe to stop, restart, add or remove the given members.</summary>
     /// <param name="stabilityPeriod">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
@@ -63,7 +63,8 @@ internal static class QuorumRule
             [.. cluster.Members.Where(m => !ClusterView.IsHealthy(m) && (!m.IsLearner || disruption.Step == EtcdQuorumStep.Promote))];
         string why = string.Join("; ", missing.Select(m => $"{m.Name}: {m.Reason}"));
         string recoverRemedy = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first"
-            + (disruption.Step == EtcdQuorumStep.Add ? ", or remove it (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
+            + (disruption.Step == EtcdQuorumStep.Add
+                ? ", or remove the member (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
         bool isTooFew = numbers.Remaining < numbers.Quorum;
         return disruption.Step == EtcdQuorumStep.Defragment && cluster.HasQuorum != true
                 ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
@@ -78,8 +79,9 @@ internal static class QuorumRule
                 ? Allow(NonVotingMember, $"{disruption.Names} is not a voter")
             : view.IsCorrupt && !IsRemovalOfCorruptMember(disruption, view) && !IsStart(disruption, view)
                 ? Deny(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
-                    "Run Compare-EtcdData to find the corrupt member, and Repair-EtcdMember to replace its data. Taking down a good member "
-                    + "could leave the corrupt member in charge. If all members have the same data, run Clear-EtcdAlarm.")
+                    "Run Compare-EtcdData to find the corrupt member, and Repair-EtcdMember to replace its data. If an intact member "
+                    + "is stopped, the corrupt member could become the leader. "
+                    + "If all members have the same data, run Clear-EtcdAlarm.")
             : isTooFew && missing.Length == 0
                 ? Deny(
                     TooFewHealthyMembers, $"{numbers}",

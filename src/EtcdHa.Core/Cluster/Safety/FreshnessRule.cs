@@ -36,7 +36,7 @@ internal static class FreshnessRule
     public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
     {
         string[] moved = facts.WithoutData.Count() >= facts.Quorum ? [.. MemberDifferences(facts)] : [];
-        string[] newer = [.. moved, .. facts.UnlistedMembers.Select(member => $"the cluster has {member}, which is not in the topology")];
+        string[] newer = [.. moved, .. facts.UnlistedMembers.Select(member => $"cluster member {member} is not in the topology")];
         return newer.Length > 0 && request.Operation is not (Auxiliary or Stop) ? Stale(facts, string.Join("; ", newer)) : null;
     }
 
@@ -116,7 +116,8 @@ internal static class FreshnessRule
         if (operation is not RemoveMember && topology.CaKeyHost == applied.CaKeyHost && facts.Staged.HasCaKey
             && facts.Members.Any(h => topology.HoldsCaKey(h.Member) && h is { Ca: not null, AppliedSettings.HasCaKey: false }))
         {
-            yield return $"the CA key has been removed from {topology.CaKeyHost} (Copy-EtcdMemberFiles -ReplaceCa copies it there again)";
+            yield return $"the CA key has been removed from host {topology.CaKeyHost} "
+                + "(run Copy-EtcdMemberFiles -ReplaceCa to copy the key there again)";
         }
 
         EtcdBackupScheduleSettings[] timers =
@@ -124,7 +125,8 @@ internal static class FreshnessRule
         if (operation is not (CopyFiles or RotateCa) && topology.BackupSchedule is { } schedule && schedule == applied.BackupSchedule
             && timers.Length > 0 && !timers.Contains(schedule))
         {
-            yield return "the hosts have a different backup schedule (Register-EtcdBackupSchedule applies the topology's schedule)";
+            yield return "the hosts have a different backup schedule than the topology "
+                + "(run Register-EtcdBackupSchedule to apply the topology's schedule)";
         }
     }
 
@@ -166,7 +168,7 @@ internal static class FreshnessRule
             return null;
         }
 
-        return desired < running ? Stale(facts, $"the members run etcd {running}, and the topology has {desired}")
+        return desired < running ? Stale(facts, $"the members run etcd {running}, but the topology specifies etcd {desired}")
             : desired.Minor != running.Minor
                 ? new EtcdClusterException(EtcdError.MinorVersionChange, running, desired, facts.Refresh) { Subject = facts.Topology }
             : null;

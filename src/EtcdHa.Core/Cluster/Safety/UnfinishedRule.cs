@@ -77,7 +77,8 @@ internal static class UnfinishedRule
                 && facts.Members.Any(h => Pem.Certificates(h.Ca?.Pem ?? "").Count > 1);
         string finish = Recorded(facts, OperationKind.CaRotation) ?? "Update-EtcdCertificateAuthority";
         string undo = "Update-EtcdCertificateAuthority -Undo" + (facts.Staged.IsRotatingCa ? ""
-            : ". If that staging folder is lost, run Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder");
+            : ". If the staging folder of the CA rotation is lost, run Update-EtcdCertificateAuthority -AbandonUnfinished "
+                + "with an empty staging folder");
         return isRefused ? Unfinished(facts, "CA rotation", finish, undo) : null;
     }
 

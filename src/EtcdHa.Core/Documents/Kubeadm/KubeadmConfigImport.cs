@@ -95,7 +95,8 @@ internal static partial class KubeadmConfigImport
             return api;
         }
 
-        warnings.Add($"{file.Source}: kubeadm {release} does not support {api}. The topology uses {release.ApiVersions[^1]} instead.");
+        warnings.Add($"{file.Source}: kubeadm {release} does not support the API version {api}. "
+            + $"The topology uses the API version {release.ApiVersions[^1]} instead.");
         return null;
     }
 
@@ -178,9 +179,9 @@ internal static partial class KubeadmConfigImport
         foreach (KubeadmConfigFile file in files.Where(f => f.Config.NodeName is null || f.Config.AdvertiseAddress is null))
         {
             warnings.Add(
-                $"{file.Source}: InitConfiguration lacks the node name or the advertise address. kubeadm would put the name or address "
-                + "of the machine that it runs on into the certificates (kubernetes/website#31287). "
-                + "The topology uses the member's name and address from initial-cluster instead.");
+                $"{file.Source}: InitConfiguration lacks the node name or the advertise address, so the topology takes the member's name "
+                + "and address from initial-cluster. With this file, kubeadm itself would issue certificates for the name or address "
+                + "of whichever machine runs kubeadm (kubernetes/website#31287).");
         }
 
         string[] missing = [.. topology.Members.Select(m => m.Name).Except(members.Select(m => m.Name))];

@@ -139,7 +139,7 @@ internal sealed class KubeadmConfigReader
         string? name = given?.Trim().ToLowerInvariant();
         if (name != given)
         {
-            _warnings.Add($"{_source}: the node name '{given}' is normalized to '{name}', as in kubeadm.");
+            _warnings.Add($"{_source}: the node name '{given}' was normalized to '{name}', the form that kubeadm uses.");
         }
 
         return name;
@@ -176,7 +176,7 @@ internal sealed class KubeadmConfigReader
         if (_unused.Remove("patches"))
         {
             _warnings.Add(
-                $"{_source}: patches are not imported. If a patch adds etcd flags or environment variables, "
+                $"{_source}: kubeadm patches are not imported. If a patch adds etcd flags or environment variables, "
                 + "set them with -ExtraArg and -ExtraEnv.");
         }
 

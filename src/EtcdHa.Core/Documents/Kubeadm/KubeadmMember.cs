@@ -40,7 +40,7 @@ internal sealed class KubeadmMember
         string? advertised = file.Config.AdvertiseAddress is string text ? IpLiteral.Canonical(text) : null;
         if (Url.IsAddress && advertised is not null && advertised != Url.Host)
         {
-            throw Unrepresentable("advertiseAddress", advertised, Url.Host + ", the host of its peer URL in initial-cluster");
+            throw Unrepresentable("advertiseAddress", advertised, Url.Host + " (the host in the member's peer URL in initial-cluster)");
         }
 
         Address = Url.IsAddress ? Url.Host

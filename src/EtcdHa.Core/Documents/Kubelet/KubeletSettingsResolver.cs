@@ -42,8 +42,8 @@ internal static class KubeletSettingsResolver
             : runtime?.CgroupDriver ?? pageDriver;
         if (options.CgroupDriver is null && runtime is { CgroupDriver: null })
         {
-            warnings.Add($"the cgroup driver of {runtime} could not be determined. Check {runtime.DriverSetting}, "
-                + $"and set kubelet.cgroupDriver in the topology if the driver is not {pageDriver}.");
+            warnings.Add($"the cgroup driver of {runtime} could not be determined. Look up the driver in {runtime.DriverSetting}. "
+                + $"If the driver is not {pageDriver}, set kubelet.cgroupDriver in the topology.");
         }
 
         return new KubeletSettings(generation, release, driver, EndpointOf(options, generation, runtime))

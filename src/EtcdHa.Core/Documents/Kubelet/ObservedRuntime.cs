@@ -36,7 +36,7 @@ internal sealed record ObservedRuntime(
         EtcdContainerRuntime.Containerd => "sandbox_image in /etc/containerd/config.toml",
         EtcdContainerRuntime.CriO => "pause_image in /etc/crio/crio.conf",
         EtcdContainerRuntime.CriDockerd => "--pod-infra-container-image of cri-dockerd",
-        _ => "--pod-infra-container-image of the kubelet",
+        _ => "the kubelet flag --pod-infra-container-image",
     };
 
     /// <summary>The file and setting that select the runtime's cgroup driver.</summary>

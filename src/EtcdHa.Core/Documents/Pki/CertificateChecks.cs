@@ -83,7 +83,7 @@ internal static class CertificateChecks
         byte[] subject = DistinguishedName.Of(profile);
         string?[] findings =
         [
-            request.BelongsTo(key.PublicKeyInfo) ? null : "the request was created with a different key",
+            request.BelongsTo(key.PublicKeyInfo) ? null : "the certificate request was created with a different private key",
             request.SubjectName.AsSpan().SequenceEqual(subject) ? null
                 : $"subject is '{request.Subject}', not '{new X500DistinguishedName(subject).Name}'",
             .. ProfileComparison.Differences(request.Extensions, profile, isStrict: true),
@@ -133,7 +133,7 @@ internal static class CertificateChecks
             key is null ? null
                 : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
                 : certificate.HasUnsupportedKey || certificate.BelongsTo(key.PublicKeyInfo) ? null
-                : new(EtcdError.CertificateKeyMismatch, "the key belongs to another certificate"),
+                : new(EtcdError.CertificateKeyMismatch, "the private key does not match the certificate"),
             // Check the validity period, because etcd rejects a CA that has expired or is not yet valid (isValid in Go's crypto/x509).
             ValidityProblem(certificate, now) is { } time
                 ? new(now > certificate.NotAfter ? EtcdError.CertificateExpired : EtcdError.CertificateNotYetValid, time)
@@ -148,7 +148,7 @@ internal static class CertificateChecks
     /// </summary>
     public static IReadOnlyList<string> CaWarnings(EtcdCertificate ca, TimeSpan leafValidity, DateTimeOffset now)
         => now + leafValidity > ca.NotAfter
-            ? [$"The CA {ca.Path} expires on {Time(ca.NotAfter)}, before the certificates that it signs now, which expire on "
+            ? [$"The CA {ca.Path} expires on {Time(ca.NotAfter)}, but certificates that it signs now are valid until "
                 + $"{Time(now + leafValidity)}. The certificates stop working when the CA expires."]
             : [];
 
@@ -216,7 +216,7 @@ internal static class CertificateChecks
     private static string? WrongKey(CertificateDocument certificate, CertificateKey? key)
         => key is null ? "the key is missing"
             : key.Problem ?? (key == CertificateKey.NotInspected || certificate.BelongsTo(key.PublicKeyInfo) ? null
-                : "the key belongs to another certificate");
+                : "the private key does not match the certificate");
 
     private static string? WrongAlgorithm(CertificateDocument certificate, EtcdKeyAlgorithm? expected)
         => expected is { } desired

@@ -150,7 +150,7 @@ internal sealed class CertificateDocument
             : SignatureAlgorithms.Verify(key, _signatureAlgorithm, _signedPart, _signature) switch
             {
                 true => null,
-                false => $"signed by another CA with the same name, '{ca.Subject}'",
+                false => $"signed by a different CA that has the same name as the expected CA, '{ca.Subject}'",
                 null => $"signature algorithm {AlgorithmNames.Of(_signatureAlgorithm)} is not accepted by etcd",
             };
     }

@@ -43,7 +43,7 @@ internal sealed class CertificateRequestDocument
         }
         catch (Exception e) when (e is CryptographicException or AsnContentException or ArgumentException or NotSupportedException)
         {
-            problem = "the request is damaged, or its signature does not match its key";
+            problem = "the certificate request is damaged, or its signature does not match its key";
             return null;
         }
     }

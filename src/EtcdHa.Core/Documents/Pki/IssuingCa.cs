@@ -28,7 +28,7 @@ internal sealed class IssuingCa : IDisposable
         }
 
         key.Dispose();
-        throw new CryptographicException("the private key belongs to another certificate");
+        throw new CryptographicException("the private key does not match the CA certificate");
     }
 
     public void Dispose() => Key.Dispose();

@@ -139,7 +139,7 @@ internal sealed class BoltDatabase
 
         if (count > (ulong)(free.Length / sizeof(ulong)))
         {
-            throw SnapshotDamageException.Malformed(id, "claims to list more free pages than fit in it");
+            throw SnapshotDamageException.Malformed(id, "has a freelist whose entry count is too large for the page size");
         }
 
         var known = new BitArray(_used);
@@ -150,7 +150,8 @@ internal sealed class BoltDatabase
 
         if (!known.HasAllSet())
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.PageUnreachable, "some database pages are neither in use nor free");
+            throw new SnapshotDamageException(
+                EtcdSnapshotFault.PageUnreachable, "some database pages are neither in use nor listed as free");
         }
     }
 
@@ -161,7 +162,7 @@ internal sealed class BoltDatabase
             if (page.IsBucket != areBuckets)
             {
                 throw new SnapshotDamageException(
-                    EtcdSnapshotFault.NotEtcd, $"page {page.Id} mixes entries and buckets, which etcd never does")
+                    EtcdSnapshotFault.NotEtcd, $"page {page.Id} has both key-value entries and buckets; etcd never writes such a page")
                 {
                     Page = (long)page.Id,
                 };
@@ -185,7 +186,7 @@ internal sealed class BoltDatabase
 
         if (page.Kind != BoltPage.Kinds.Branch || page.Count == 0 || page.Bytes.Length > MaxBranchLength || depth == MaxTreeDepth)
         {
-            throw SnapshotDamageException.Malformed(id, "is not a valid bbolt tree page");
+            throw SnapshotDamageException.Malformed(id, "is not a valid page of the bbolt database's B+ tree");
         }
 
         // Copy the branch page, because reading its child pages overwrites the shared read buffer. Rent the copy from a pool, because a
@@ -217,7 +218,8 @@ internal sealed class BoltDatabase
         bool isItself = BinaryPrimitives.ReadUInt64LittleEndian(_page) == id;
         if (!isItself || length > MaxPageLength)
         {
-            throw SnapshotDamageException.Malformed(id, isItself ? "is too large for an etcd database" : "has the wrong page ID");
+            throw SnapshotDamageException.Malformed(
+                id, isItself ? "is larger than a page of an etcd database can be" : "has the wrong page ID");
         }
 
         Claim(_used, id + 1, more);
@@ -247,7 +249,8 @@ internal sealed class BoltDatabase
     {
         if (first > _meta.PageCount || count > _meta.PageCount - first)
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.PageOutOfRange, $"page {first} is out of range ({_meta.PageCount} pages)")
+            throw new SnapshotDamageException(
+                EtcdSnapshotFault.PageOutOfRange, $"page {first} is out of range, because the database has only {_meta.PageCount} pages")
             {
                 Page = (long)first,
             };

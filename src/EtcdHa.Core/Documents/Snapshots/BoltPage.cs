@@ -66,7 +66,7 @@ internal ref struct BoltPage
         int start = HeaderLength + (_next * ElementLength);
         if (start + ElementLength > Bytes.Length)
         {
-            throw SnapshotDamageException.Malformed(Id, "declares more entries than fit in a database page of its size");
+            throw SnapshotDamageException.Malformed(Id, "has an entry count that is too large for the size of the database page");
         }
 
         ReadOnlySpan<byte> element = Bytes[start..];
@@ -90,7 +90,7 @@ internal ref struct BoltPage
             && (_to.IsEmpty || Key.SequenceCompareTo(_to) < 0);
         _next++;
         return isOrdered ? true : throw new SnapshotDamageException(
-            EtcdSnapshotFault.KeysUnordered, $"page {Id} has keys that are not in order")
+            EtcdSnapshotFault.KeysUnordered, $"the keys in database page {Id} are not in sorted order")
         {
             Page = (long)Id,
         };

@@ -116,7 +116,8 @@ internal sealed class KeyHistory
     {
         var database = new BoltDatabase(_snapshot, _cancellationToken);
         BoltDatabase.Bucket keys = database.Buckets().FirstOrDefault(b => b.Name == "key")
-            ?? throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database without etcd's key bucket");
+            ?? throw new SnapshotDamageException(
+                EtcdSnapshotFault.NotEtcd, "the file is a bbolt database, but not an etcd database: it has no bucket named 'key'");
         int number = 0;
         database.Read(keys, (key, value) =>
         {

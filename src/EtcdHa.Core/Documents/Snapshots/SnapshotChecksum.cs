@@ -30,7 +30,8 @@ internal static class SnapshotChecksum
             : found.AsSpan().SequenceEqual(checksum) ? null
             : WasOpenedForWriting(snapshot, length, checksum, cancellationToken) ? new(
                 EtcdSnapshotFault.ChecksumOutdated,
-                "a tool such as etcdutl hashkv opened the file for writing and changed only its last transaction ID")
+                "the checksum is outdated, because a tool such as etcdutl hashkv opened the snapshot for writing; "
+                + "only the bbolt transaction ID changed, not the etcd data")
             : new(EtcdSnapshotFault.ChecksumMismatch, "the SHA-256 checksum does not match the file's content");
         return (Convert.ToHexString(hash.GetHashAndReset()).ToLowerInvariant(), finding);
     }

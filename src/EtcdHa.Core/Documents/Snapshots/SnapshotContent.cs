@@ -73,7 +73,7 @@ internal sealed class SnapshotContent
     private static IReadOnlyList<BoltDatabase.Bucket> BucketsOf(BoltDatabase database)
         => database.Buckets() is var buckets && buckets.Any(b => b.Name == "key") && buckets.Any(b => b.Name == "meta")
             ? buckets
-            : throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database without etcd's buckets");
+            : throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database, but not an etcd database");
 
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 
@@ -94,7 +94,7 @@ internal sealed class SnapshotContent
         }
         catch (Exception e) when (e is JsonException or InvalidProtocolBufferException or ArgumentOutOfRangeException)
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.RecordMalformed, $"a record of the bucket {bucket} cannot be read");
+            throw new SnapshotDamageException(EtcdSnapshotFault.RecordMalformed, $"a record in database bucket '{bucket}' cannot be read");
         }
     }
 

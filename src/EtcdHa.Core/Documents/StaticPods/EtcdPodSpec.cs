@@ -123,7 +123,7 @@ internal sealed partial record EtcdPodSpec
 
     private static string Required(string? value, string name) =>
         value ?? throw new ArgumentException(
-            $"The kubeadm configuration must set {name}. kubeadm would take the default from the host, but EtcdHa cannot.", nameof(value));
+            $"The kubeadm configuration must set {name}, because EtcdHa, unlike kubeadm, cannot detect it on the host.", nameof(value));
 
     private string Loopback => Shape.UsesIPv6Loopback && IpLiteral.IsIPv6(AdvertiseAddress) ? "::1" : "127.0.0.1";
 

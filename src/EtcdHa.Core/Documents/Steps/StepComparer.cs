@@ -72,7 +72,7 @@ internal static class StepComparer
         string reason = fileChanged ? "configuration changed"
             : !found.IsRunning ? $"unit is {found.ActiveState} ({found.SubState})"
             : !found.Arguments.Contains(step.Argument) ? $"running without {step.Argument}"
-            : configuredAfterStart ? "the unit's configuration is newer than the running process"
+            : configuredAfterStart ? "the unit's configuration changed after the unit was started"
             : found.UnitFileState == "disabled" ? "unit is disabled"
             : "";
         return new StepChange(step, step.Unit, null, reason.Length == 0 ? EtcdChange.Unchanged : EtcdChange.Restarted, reason);

@@ -131,7 +131,7 @@ internal sealed class BackupFiles(string snapshotPath)
         long length = new FileInfo(path).Length;
         bool hasChanged = path == snapshotPath ? length != backup.Length : !CanHold(length, backup);
         EtcdSnapshotFinding[] findings = hasChanged
-            ? [new(EtcdSnapshotFault.Truncated, $"the file has {length} bytes, but the backup recorded {backup.Length}")]
+            ? [new(EtcdSnapshotFault.Truncated, $"the file has {length} bytes, but the backup's recorded size is {backup.Length} bytes")]
             : [.. backup.Snapshot.Findings];
         return backup with
         {

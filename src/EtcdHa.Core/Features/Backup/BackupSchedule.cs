@@ -85,7 +85,7 @@ internal sealed class BackupSchedule(ClusterContext context)
             return Record(context.Topology, null);
         }
 
-        context.Events.Warning("The topology keeps its backup schedule, because some hosts still have the timer. "
+        context.Events.Warning("The backup schedule was not removed from the topology, because some hosts still have the backup timer. "
             + "Run Unregister-EtcdBackupSchedule again.");
         return context.Topology;
     }
@@ -205,7 +205,7 @@ internal sealed class BackupSchedule(ClusterContext context)
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing
             : found.HasFailed ? EtcdBackupScheduleState.Failing
             : EtcdBackupScheduleState.Ok;
-        string reason = !found.IsEnabled ? "the timer is not running" : found.StatusMessage ?? "the backup has not run yet";
+        string reason = !found.IsEnabled ? "the backup timer is not running" : found.StatusMessage ?? "the backup has not run yet";
         IEnumerable<ScheduledBackup> own = found.Backups.Where(b => found.ClusterId is null || b.ClusterId == found.ClusterId);
         return new EtcdBackupScheduleHost(member, state, reason)
         {

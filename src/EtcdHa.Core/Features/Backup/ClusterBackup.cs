@@ -110,8 +110,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             if (current is not null && backup.ClusterId != current)
             {
                 context.Events.Warning(
-                    $"The backup {backup.Path} on {member} contains the data of another cluster, with ID {backup.ClusterId}. The "
-                    + $"topology and manifests that are saved with the backup describe the current cluster, with ID {current}.");
+                    $"The backup {backup.Path} on member {member} contains the data of another cluster (ID {backup.ClusterId}). However, "
+                        + $"the topology and manifests saved with the backup describe the current cluster (ID {current}).");
             }
 
             view ??= await ObserveAsync(cancellationToken);
@@ -228,7 +228,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 
         foreach (string alarm in view.Alarms)
         {
-            context.Events.Warning($"The etcd alarm {alarm} is active. A cluster restored from this backup will have it too.");
+            context.Events.Warning(
+                $"The etcd alarm {alarm} is active. The alarm will also be active in a cluster restored from this backup.");
         }
 
         return able;
@@ -245,7 +246,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             if (order[i].ServingState != EtcdServingState.Serving)
             {
                 context.Events.Warning(
-                    $"{member} has no quorum. If the other members have kept accepting writes, the snapshot from this member is outdated.");
+                    $"Member {member} has no quorum. If the other members have kept accepting writes, this member's snapshot is outdated.");
             }
 
             try

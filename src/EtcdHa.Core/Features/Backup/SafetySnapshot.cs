@@ -13,7 +13,7 @@ internal static class SafetySnapshot
     /// <see cref="SaveOrRefuseAsync"/>.</param>
     public static Phase Phase(string id, ClusterContext context, PhaseStep apply) => new(id, "Save and verify a snapshot")
     {
-        Pending = Change.OnWorkstation($"write a snapshot to {context.StagingPath}; the newest {SafetySnapshots.Kept} are kept"),
+        Pending = Change.OnWorkstation($"write a snapshot to {context.StagingPath}; the newest {SafetySnapshots.Kept} snapshots are kept"),
         Apply = apply,
     };
 

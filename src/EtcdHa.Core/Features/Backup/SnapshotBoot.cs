@@ -40,7 +40,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         // The etcd binary is copied from a running process and then run as root, so that process must be trustworthy. Accept only the
         // process that has the member's database open. A matching command line or port is not enough, because any user could fake those.
         EtcdProcess own = running.FirstOrDefault(p => p.HoldsData)
-            ?? throw NotBooted("the host has no running etcd to copy the binaries from");
+            ?? throw NotBooted("the snapshot test needs the binaries of a running etcd, but etcd is not running on the host");
         try
         {
             RemoteOutput begun = await session.RunAsync(
@@ -48,7 +48,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
             begun.ThrowIfNotWritten();
             await file.UploadAsync(session, $"{_folder}/snapshot.db", progress, cancellationToken);
             RemoteOutput answer = await session.RunAsync(
-                "start etcd with the snapshot", BootScript(hasChecksum), LongTime, cancellationToken);
+                "start a test etcd from the snapshot", BootScript(hasChecksum), LongTime, cancellationToken);
             return answer.ExitCode == 0 ? Read(answer.Answer) : throw NotBooted(RemoteText.LastLines(answer.ErrorOutput.Span));
         }
         finally

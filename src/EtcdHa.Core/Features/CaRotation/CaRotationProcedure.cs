@@ -126,14 +126,18 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
 
     private Phase[] RemoveOutgoingCa(RotationState state) =>
     [
-        new("check-certificates", $"Verify that no member uses a certificate from {Outgoing}, and that no unknown client is connected")
+        new(
+            "check-certificates",
+            $"Verify that no member uses a certificate signed by {Outgoing}, and that no unknown client is connected to etcd")
         {
             Preconditions = request.IsRollback || state.Begun is null or TrustBoth ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToRemoveCaAsync(state, token),
         },
         CopyToControlPlane("reissue-api-server-client", "Reissue the API servers' client certificate", state)
             .When(request.Phase == RemoveOldCa || state.Begun == RemoveOldCa),
-        new("remove-outgoing-ca", $"Make the members trust only {Target}. Restart one at a time, and verify that each rejects {Outgoing}")
+        new(
+            "remove-outgoing-ca",
+            $"Make the members trust only {Target}. Restart one member at a time, and verify that it rejects certificates from {Outgoing}")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it already rejects certificates from {Outgoing}"),
             Apply = token => Rotator.TrustAsync(RemoveOldCa, areCutOff: false, token),

@@ -57,7 +57,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         if (isLockedOut)
         {
             context.Events.Warning($"The CA of {context.Topology} has expired, and the members reject all clients. All members will get a "
-                + "new CA and restart together. Afterwards, clients that the topology does not list need the new CA and a restart.");
+                + "new CA and restart together. Afterwards, give the new CA to any client outside the topology, and restart that client.");
         }
         else if (unknown.Count > 0)
         {
@@ -168,8 +168,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         if (cas.Length > 0)
         {
             context.Events.Warning(
-                $"The staging folder {context.StagingPath} has no CA, so the CA certificate was copied from the hosts. The rotation does "
-                + "not need the old CA's key. The members' certificates keep working until they expire.");
+                $"The staging folder {context.StagingPath} has no CA, so the CA certificate was copied from the hosts. The CA rotation can "
+                + "continue without the old CA's private key, and the members' current certificates stay valid until they expire.");
             _folder.Files.WriteText(_folder.CaCertificatePath, cas);
         }
     }
@@ -401,7 +401,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 {
                     if (await _oldKey.IsKeptAsync(session, token))
                     {
-                        context.Events.Warning($"The rollback needs the old CA's key. {session.HostName} has a copy at {_oldKey.Path}.");
+                        context.Events.Warning(
+                            $"The rollback needs the old CA's key. The host {session.HostName} has a copy at {_oldKey.Path}.");
                     }
                 },
                 cancellationToken);

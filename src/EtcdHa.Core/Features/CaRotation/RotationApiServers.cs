@@ -32,13 +32,13 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
             else if (host.RestartObstacle is { } reason)
             {
                 context.Events.Warning(
-                    $"{host.HostName}: the API server is not running, and the rotation cannot start it, because {reason}.");
+                    $"{host.HostName}: the API server is not running, and the CA rotation cannot start it, because {reason}.");
             }
             else if (isEtcdHealthy && await host.IsReadyAsync(cancellationToken) == false)
             {
                 context.Events.Warning(
-                    $"{host.HostName}: the API server is not ready. If it is still not ready after its restart, the rotation "
-                    + "will stop before the new CA signs certificates. Repair the API server first.");
+                    $"{host.HostName}: the API server is not ready. Repair the API server first. If it is still not ready after the CA "
+                    + "rotation restarts it, the rotation will stop before issuing certificates from the new CA.");
             }
         }
     }

@@ -45,8 +45,8 @@ internal static class MemberCertificates
             [
                 .. file.Findings,
                 new(EtcdCertificateState.ServedMismatch,
-                    $"{served.Path} serves a different certificate: serial number {served.SerialNumber}, "
-                    + $"but the file has {file.SerialNumber}"),
+                    $"the endpoint {served.Path} serves a certificate with serial number {served.SerialNumber}, "
+                    + $"but the certificate file has serial number {file.SerialNumber}"),
             ],
         };
 }

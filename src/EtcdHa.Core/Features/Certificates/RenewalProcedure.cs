@@ -65,8 +65,8 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         if (request.Within >= Topology.CertificateValidity)
         {
             context.Events.Warning(
-                $"The topology's certificateValidityPeriod is only {Topology.CertificateValidity.TotalDays:0.#} days, which is not longer "
-                + "than -Within. The renewed certificates will immediately be due for renewal again.");
+                $"The topology's certificateValidityPeriod ({Topology.CertificateValidity.TotalDays:0.#} days) does not exceed the renewal "
+                    + "threshold (-Within), so the new certificates will be due for renewal as soon as they are issued.");
         }
 
         (_request, _desired) = (request, request.ApplyTo(Topology));
@@ -107,7 +107,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
                 Pending = [.. signed.SelectMany(m => Change.On(m.Member, $"replace {Names(m)} in {Topology.CertificatesDirectory}"))],
                 Apply = token => _renewal.RenewAllAsync(signed, Context.Events.Detail, token),
             },
-            new Phase("renew-control-plane", "Renew the API servers' client certificate, and query every member with it")
+            new Phase("renew-control-plane", "Renew the API servers' client certificate, and test it against every member")
             {
                 Pending = Change.OnHosts(
                     state.ControlPlane.Select(h => h.Name), $"replace {ClientName} in {Topology.ControlPlaneCertificatesDirectory}"),

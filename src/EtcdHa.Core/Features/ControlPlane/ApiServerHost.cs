@@ -191,8 +191,8 @@ internal sealed class ApiServerHost(
     }
 
     private void WarnNotVerified() => log.Warning(
-        $"{HostName}: the API server is running, but its readiness was not verified, because it accepts no anonymous requests. "
-        + "Check it with 'kubectl get --raw /readyz' against this API server.");
+        $"{HostName}: the API server is running, but its readiness could not be checked, because it rejects anonymous requests. "
+            + "To check its readiness, run 'kubectl get --raw /readyz' against this API server.");
 
     private static Uri UrlOf(ApiServerManifest? manifest)
     {

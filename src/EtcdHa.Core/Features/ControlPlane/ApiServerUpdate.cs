@@ -100,8 +100,8 @@ internal sealed class ApiServerUpdate(
             : [];
         if (Found.Manifest!["etcd-servers-overrides"] is { } others)
         {
-            log.Warning($"{Session.HostName}: the API server stores some resources in another etcd. "
-                + $"--etcd-servers-overrides was not changed: {others}");
+            log.Warning($"{Session.HostName}: the API server stores some resources in another etcd cluster, set by "
+                + $"--etcd-servers-overrides={others}. That flag was not changed.");
         }
 
         IReadOnlyList<string> endpoints = ApiServerManifest.Read(_desired)!.Servers;

@@ -39,7 +39,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
                 Pending =
                 [
                     .. Change.OnHosts(
-                        hosts.Select(h => h.Target.ToString()), $"write etcd/ca.crt and apiserver-etcd-client.crt and .key in {directory}"),
+                        hosts.Select(h => h.Target.ToString()),
+                        $"write etcd/ca.crt, apiserver-etcd-client.crt and apiserver-etcd-client.key in {directory}"),
                     .. Change.OnWorkstation("add the control plane hosts to the topology"),
                 ],
                 Apply = token => CopyAsync(hosts, token),

@@ -68,7 +68,7 @@ internal sealed class ClientRenewal(
             session, topology, client, Directory, replaceCa, new StepTools(log), cancellationToken);
         if (_old is { } old && old.Path != files.CertFile)
         {
-            log.Warning($"{session.HostName}: the API server uses {old.Path}, not the renewed certificate {files.CertFile}.");
+            log.Warning($"{session.HostName}: the API server uses the certificate {old.Path}, not the renewed one in {files.CertFile}.");
         }
 
         IReadOnlyList<EtcdEndpointHealth> answers = await QueryAsync(client, cancellationToken);

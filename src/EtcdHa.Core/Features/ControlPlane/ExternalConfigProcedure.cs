@@ -31,7 +31,7 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
         var rollout = new ApiServerRollout(servers, Context.Settings.HealthTimeout, Context.Clock);
         return new($"Point the control plane of {Topology} at {Endpoints}{(servers.Any(s => s.Restarts) ? rollout.OutageNotice : "")}",
         [
-            new("update-api-servers", "Update one API server at a time, and wait until it is ready")
+            new("update-api-servers", "Update the API servers one at a time, and wait until each is ready")
             {
                 Preconditions =
                     [.. servers.Select(server => (PhaseStep)(token => server.RequireServedAsync(state.Servers[server], token)))],
@@ -110,7 +110,8 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
         }
 
         Context.Events.Warning(
-            "kubeadm's ClusterConfiguration was not updated, because no host could read and write it. If kubeadm manages this control "
-            + $"plane, run 'kubectl edit {KubeadmConfigMap.Name}' and set etcd.external.endpoints to: {Endpoints}");
+            "kubeadm's ClusterConfiguration was not updated, because no host could read and write its ConfigMap. "
+            + $"If kubeadm manages this control plane, run 'kubectl edit {KubeadmConfigMap.Name}' "
+            + $"and set etcd.external.endpoints to: {Endpoints}");
     }
 }

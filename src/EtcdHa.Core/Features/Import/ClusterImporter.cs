@@ -106,12 +106,12 @@ internal sealed partial class ClusterImporter(
             new(ca, found.ToDictionary(f => f.Key, f => f.Value.Certificates)),
             [
                 .. members.Where(m => found[m.Name].Host.ForcesNewCluster).Select(m =>
-                    $"DANGER: {m.Name} has --force-new-cluster and will remove all other members at its next start. Do not restart its "
-                        + $"host. Run Install-EtcdCluster -Member {m.Name} to replace its manifest with one without the flag."),
+                    $"DANGER: the manifest of {m.Name} has --force-new-cluster, so this member will remove all other members at its next "
+                            + $"start. Do not restart its host. To remove the flag, run Install-EtcdCluster -Member {m.Name}."),
                 .. read.Warnings,
                 .. found.Values.Any(f => TrustsSeveral(f.Certificates))
                     ? ["The members trust more than one CA, as they do during a CA rotation. If Update-EtcdCertificateAuthority was "
-                        + "interrupted, resume it with its original staging folder, not with this one."]
+                        + "interrupted, resume it with the staging folder that it was started with, not with the imported staging folder."]
                     : Array.Empty<string>(),
             ],
             [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))]);

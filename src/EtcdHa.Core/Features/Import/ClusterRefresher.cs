@@ -119,8 +119,8 @@ internal sealed class ClusterRefresher(
 
     private string Describe(string address) => _hosts.GetValueOrDefault(address) switch
     {
-        null => _failures.GetValueOrDefault(address, "the host was not reached").TrimEnd('.'),
-        { ClusterId: { } id } host => $"{address} has the data of member {host.Name ?? host.MemberId} of cluster {id}",
+        null => _failures.GetValueOrDefault(address, "the host could not be reached").TrimEnd('.'),
+        { ClusterId: { } id } host => $"host {address} has the data of member {host.Name ?? host.MemberId} from cluster {id}",
         _ => $"{address} has no etcd data",
     };
 
@@ -168,7 +168,7 @@ internal sealed class ClusterRefresher(
             .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
             .MaxBy(g => g.Count())?.First() is not { } listed)
         {
-            _warnings.Add("No etcd answered, so the member list was read from the files on the hosts. Check it before a restore.");
+            _warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
             return configured;
         }
 

@@ -95,7 +95,8 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
             || (found.CaPem.Contains(rotation.OutgoingPem, StringComparison.Ordinal)
                 && (phase == EtcdCaRotationPhase.TrustBoth || found.CaPem.Contains(rotation.TargetPem, StringComparison.Ordinal)))))
         {
-            warn("A CA rotation from this staging folder is unfinished, so its CA files were kept. Run Update-EtcdCertificateAuthority.");
+            warn("The CA files in the staging folder were kept, because a CA rotation is unfinished. "
+                + "Run Update-EtcdCertificateAuthority to continue the rotation.");
             return;
         }
 
@@ -133,7 +134,7 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
         _files.WriteText(folder.CaPath(retired, ".crt"), _files.ReadText(folder.CaPath(name, ".crt")) ?? "");
         _files.Delete(key);
         warn($"{key} is not the key of the CA that the hosts use now. It was moved to {folder.CaPath(retired, ".key")}."
-            + (found.CaKey is null ? " To copy the current CA key from its host, refresh again with -IncludeCaKey." : ""));
+            + (found.CaKey is null ? " To copy the current CA key from its host, run the command again with -IncludeCaKey." : ""));
     }
 
     private void CopyKey(string from, string to)

@@ -21,7 +21,10 @@ internal sealed class BackupTimerPhase : HostPhase
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => Changes(host.Facts)
         .Where(c => c.Change != EtcdChange.Unchanged)
         .Select(c => host.Row(
-            EtcdDifferenceKind.BackupSchedule, c.Path, "the topology's schedule (Register-EtcdBackupSchedule installs it)", c.Reason));
+            EtcdDifferenceKind.BackupSchedule,
+            c.Path,
+            "the backup schedule in the topology (install it with Register-EtcdBackupSchedule)",
+            c.Reason));
 
     private static IReadOnlyList<StepChange> Changes(MemberFacts facts) => QueryOf(facts.Target) is { } query ? facts.Answer.Of(query) : [];
 

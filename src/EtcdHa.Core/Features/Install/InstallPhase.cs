@@ -40,7 +40,7 @@ internal static class InstallPhase
     [
         .. Change.On(
             members, $"write {MemberSteps.KubeadmConfigPath} and the certificates in {topology.CertificatesDirectory}, unless up to date"),
-        .. Change.On(members.Where(topology.HoldsCaKey), "copy the CA's private key to this host (caKeyHost)"),
+        .. Change.On(members.Where(topology.HoldsCaKey), "copy the CA's private key to this host, which is the topology's caKeyHost"),
     ];
 
     /// <summary>Describes, for the plan, the change that writes the etcd manifest on the hosts of these members.</summary>

@@ -81,7 +81,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
                 Apply = install.Members.StartAsync,
                 ContinuesWithoutFailedHosts = true,
             },
-            new("update-members", "Change the running members one at a time, the leader last")
+            new("update-members", "Update the running members one at a time, and the leader last")
             {
                 Pending = Changes(plan.Steps.Where(step => step.HostName is not null).Except(together)),
                 Apply = install.Members.RollAsync,

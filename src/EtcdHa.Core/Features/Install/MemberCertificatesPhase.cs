@@ -30,7 +30,7 @@ internal static class MemberCertificatesPhase
     /// <summary>Returns the stage of an operation that reissues the given members' certificates in the staging folder.</summary>
     /// <param name="members">The members that need new certificates, as returned by <see cref="FindAsync"/>.</param>
     public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new("issue-certificates", "Reissue certificates in the staging folder that are invalid or have lost their keys")
+        => new("issue-certificates", "Reissue the certificates in the staging folder that are invalid or whose private keys are missing")
         {
             Preconditions = [.. members.Select(member => (PhaseStep)(token => Task.Run(Of(context, member).RequireSigner, token)))],
             Pending = [.. members.SelectMany(member => Change.OnWorkstation($"issue certificates for {member} at {member.Address}"))],

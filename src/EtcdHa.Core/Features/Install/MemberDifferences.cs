@@ -75,7 +75,7 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
                 ? OfManifest(c, found)
                 : OfChange(c)),
         .. (facts.Answer.Of(ManifestFolder.Query)?.Others ?? []).Select(path => Row(
-            EtcdDifferenceKind.UnexpectedFile, path, null, "present (the kubelet runs every file in this folder)",
+            EtcdDifferenceKind.UnexpectedFile, path, null, "present (the kubelet runs every file in this folder as a static pod)",
             EtcdCheckSeverity.Warning)),
         .. OfProcess(),
     ];

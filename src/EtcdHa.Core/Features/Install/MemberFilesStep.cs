@@ -12,7 +12,8 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
     /// <summary>Whether to replace a different CA certificate on a host.</summary>
     public bool ReplacesCa { get; init; }
 
-    protected override string? Disruption => ReplacesCa ? "replace the CA certificate, unless the running etcd uses that CA" : null;
+    protected override string? Disruption
+        => ReplacesCa ? "replace the host's CA certificate, unless a running etcd member uses that CA" : null;
 
     protected override IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member) => InstallPhase.FileChanges(Topology, [member]);
 

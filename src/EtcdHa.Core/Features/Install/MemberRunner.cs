@@ -41,7 +41,7 @@ internal sealed class MemberRunner(
         {
             recorder.Abort(recorder.Open, string.Create(
                 CultureInfo.InvariantCulture,
-                $"etcd was not started: {ready} of {all} members are ready, and a new cluster needs {plan.Quorum}"));
+                $"etcd was not started: only {ready} of {all} members are ready, but a new cluster needs at least {plan.Quorum}"));
             throw new HostsFailedException();
         }
 
@@ -80,7 +80,7 @@ internal sealed class MemberRunner(
             catch (DisruptionDeferredException)
             {
                 throw new EtcdClusterException(
-                    EtcdError.PlanChanged, member, "etcd has started on the host in the meantime, and a planned step could restart it");
+                    EtcdError.PlanChanged, member, "etcd was started after the plan was created, so a planned step could now restart etcd");
             }
         },
         cancellationToken);

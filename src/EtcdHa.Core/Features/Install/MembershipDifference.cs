@@ -42,7 +42,8 @@ internal sealed record MembershipDifference(EtcdMember Member, string Target, st
         else if (found.Name.Length == 0)
         {
             yield return new(
-                member, member.Name, "started (Repair-EtcdMember starts it)", $"member {found.Id} was added and has not started");
+                member, member.Name, "started (Repair-EtcdMember starts it)",
+                $"member {found.Id} was added to the cluster but has not started");
         }
         else
         {

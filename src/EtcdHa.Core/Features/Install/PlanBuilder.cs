@@ -93,7 +93,8 @@ internal sealed class PlanBuilder(
         {
             _ when host.RestartsEtcd(change) => $"etcd on {name} restarts; {Effect(decisions.GetValueOrDefault(name))}",
             { Step.Effect: StepEffect.RestartsEtcd, Change: not EtcdChange.Unchanged } when !isRunning
-                => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} running, quorum {(members / 2) + 1}",
+                => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} members are already running, "
+                    + $"and quorum needs {(members / 2) + 1}",
             { Step: UnitStep { Effect: StepEffect.RestartsKubelet } } when isRunning
                 => $"etcd on {name} keeps running while the kubelet restarts",
             { Step: FileStep or PendingFileStep } when isRunning && phase == EtcdPlanPhase.Files && IsCertificate(change.Path)

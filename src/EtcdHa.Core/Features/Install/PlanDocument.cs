@@ -34,7 +34,7 @@ internal static class PlanDocument
             EtcdPlan plan = JsonSerializer.Deserialize<EtcdPlan>(json, Options(topology))!;
             bool isNumbered = plan.Steps.Select(s => s.Number).SequenceEqual(Enumerable.Range(1, plan.Steps.Count));
             return !isNumbered ? throw Invalid(fileName, "the plan's steps are not numbered consecutively from 1.")
-                : !Path.IsPathFullyQualified(plan.StagingPath) ? throw Invalid(fileName, "the plan's stagingPath is not absolute.")
+                : !Path.IsPathFullyQualified(plan.StagingPath) ? throw Invalid(fileName, "the field 'stagingPath' is not an absolute path.")
                 : plan;
         }
         catch (JsonException e)
@@ -56,7 +56,7 @@ internal static class PlanDocument
                 : null;
         (string? version, string? kind) = (Text("apiVersion"), Text("kind"));
         return (version, kind) != (ApiVersion, Kind)
-                ? throw Invalid(fileName, $"its apiVersion and kind are '{version}' and '{kind}', not '{ApiVersion}' and '{Kind}'.")
+                ? throw Invalid(fileName, $"the file has apiVersion '{version}' and kind '{kind}'; expected '{ApiVersion}' and '{Kind}'.")
             : HasNull(root) ? throw Invalid(fileName, "a field is null.")
             : Text("topology") ?? throw Invalid(fileName, "it has no topology.");
     }
@@ -126,7 +126,7 @@ internal static class PlanDocument
     {
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
             => read((reader.TokenType == JsonTokenType.String ? reader.GetString() : null)
-                ?? throw new JsonException($"an {typeof(T).Name} value must be a string."));
+                ?? throw new JsonException($"a value of type {typeof(T).Name} must be written as a JSON string."));
 
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(write(value));
     }

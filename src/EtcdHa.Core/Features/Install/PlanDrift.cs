@@ -50,7 +50,7 @@ internal static class PlanDrift
         bool HasHost(EtcdPlanStep step) => plan.Hosts.Any(h => (h.Member.Name, h.HostName) == (step.Member?.Name, step.HostName));
         foreach (EtcdPlanStep step in plan.Steps.Where(s => s.HostName is not null && !HasHost(s)))
         {
-            yield return Text(step, "belongs to a step whose host is missing from the plan's list of hosts");
+            yield return Text(step, "is to be changed on a host that is missing from the plan's list of hosts");
         }
     }
 
@@ -62,7 +62,9 @@ internal static class PlanDrift
         {
             if (FindMatchingStep(step, plan.Steps) is not { } planned)
             {
-                yield return Text(step, $"needed no change when the plan was created, but is now {Describe(step.Before)}: {step.Reason}");
+                yield return Text(
+                    step,
+                    $"needed no change when the plan was created, but its state is now {Describe(step.Before)}. Reason: {step.Reason}");
             }
             else if (step.Before != planned.Before && step.RestartsUnit is null)
             {
@@ -72,7 +74,8 @@ internal static class PlanDrift
             {
                 yield return Text(
                     step,
-                    $"was planned as {Describe(planned.After)}, but the topology and staging folder now require {Describe(step.After)}");
+                    $"has the target state {Describe(planned.After)} in the plan, "
+                    + $"but the topology and staging folder now require the state {Describe(step.After)}");
             }
             else if (step.RestartsEtcd && !planned.RestartsEtcd)
             {

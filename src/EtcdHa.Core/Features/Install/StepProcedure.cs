@@ -43,7 +43,7 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
                 Verify = ready.Length == 0 ? null : CompareDataAsync,
                 ContinuesWithoutFailedHosts = true,
             },
-            new("update-members", "Change the running members one at a time, the leader last")
+            new("update-members", "Apply the changes to the running members one at a time, with the leader last")
             {
                 Pending = Disruption is null ? [] : Change.On(ready, $"if etcd is running and the host needs changes, {Disruption}"),
                 Apply = token => RollAsync([.. ready.Intersect(_disruptive)], token),

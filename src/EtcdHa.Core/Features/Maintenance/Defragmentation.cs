@@ -25,7 +25,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         EtcdQuorumMember? found = view.Find(member);
         if (found?.Health?.DbSize is not { } size)
         {
-            string why = found?.Reason ?? "it is not a member of the cluster";
+            string why = found?.Reason ?? "the member is not in the cluster's member list";
             throw new EtcdClusterException(EtcdError.DatabaseSizeUnknown, member.Name, why) { Subject = member };
         }
 
@@ -47,7 +47,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         Preconditions = [token => quorumGuard.RequirePossibleAsync(EtcdQuorumStep.Defragment, members, token)],
         Pending = Change.On(
             members,
-            policy.IsOffline ? "stop etcd, defragment its database, and start it" : "defragment; etcd answers no requests meanwhile"),
+            policy.IsOffline ? "stop etcd, defragment its database, and start etcd again"
+                : "defragment the database; the member answers no requests during that time"),
         Apply = token => RunAsync(members, token),
     };
 

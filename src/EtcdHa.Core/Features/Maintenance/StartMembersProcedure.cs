@@ -22,7 +22,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         [
             new("start-members", "Start the members, and wait until they are healthy and have the same data as the others")
             {
-                Pending = Change.On(startable, $"restore {MemberSteps.ManifestPath} if needed, and let the kubelet start etcd"),
+                Pending = Change.On(
+                    startable, $"move the manifest back to {MemberSteps.ManifestPath} if needed, and let the kubelet start etcd"),
                 Apply = token => StartAsync(startable, state.Quorum.HasQuorum == true, token),
             },
         ])

@@ -14,7 +14,7 @@ internal sealed class StopMembersProcedure(ClusterContext context, IReadOnlyList
     protected override ProcedurePlan Plan(ClusterView state) => new(
         $"Stop members of {Topology} until Start-EtcdMember ({QuorumRule.Decide(Stop, state, TimeSpan.Zero).Text})",
         [
-            new("check-quorum", "Hand over the leadership, and verify that the other members keep the quorum")
+            new("check-quorum", "Transfer the leadership, and verify that the other members keep the quorum")
             {
                 Preconditions = [token => QuorumGuard.RequirePossibleAsync(Stop, token)],
                 Verify = token => QuorumGuard.WaitUntilSafeToStopAsync(members, token),

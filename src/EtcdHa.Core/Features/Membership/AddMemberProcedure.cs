@@ -24,8 +24,8 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
         ClusterMembership joining = state.Joining;
         EtcdMember member = joining.Member;
         string? bootstrapWarning = state.MembersBefore > 1 ? null
-            : $"If {Context.Topology.Members[0]} still has initial-cluster-state=new and loses its data, it starts an empty cluster "
-                + "by itself. Once there are three members, run Install-EtcdCluster -DisableBootstrap.";
+            : $"If member {Context.Topology.Members[0]} loses its data while it still has initial-cluster-state=new, it will start a new, "
+                + "empty cluster. To prevent that, run Install-EtcdCluster -DisableBootstrap once the cluster has three members.";
         return new($"Add {member} ({Context.Hosts.NameOf(member)}) to {Context.Topology}: {SizeOf(joining.Topology)}",
         [
             joining.Preflight(isCleared: state.HasOldData).When(!state.IsResumed),

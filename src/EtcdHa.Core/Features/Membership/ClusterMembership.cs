@@ -152,7 +152,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             await RemoveAsync(id, onlyDead: true, cancellationToken);
             await ClearHostAsync(isForGood: false, cancellationToken);
             await OperationRecord.EndAsync(context.Hosts, OperationKind.MemberChange, cancellationToken);
-            context.Events.Warning($"{Member} never started and was removed again. The cluster continues without it.");
+            context.Events.Warning($"The new member {Member} never started and was removed. The cluster continues without it.");
         }
     }
 
@@ -222,7 +222,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         KubeletOptions options = KubeletOptions.Of(Topology, Member);
         if (context.Hosts.IsForeign(Member))
         {
-            context.Events.Warning($"{context.Hosts.NameOf(Member)} belongs to another cluster now and was not changed.");
+            context.Events.Warning($"The host {context.Hosts.NameOf(Member)} was not changed, because it now belongs to another cluster.");
             return null;
         }
 
@@ -296,7 +296,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
         void WarnNotUpdated(EtcdMember other, Exception error)
             => context.Events.Warning(
-                $"{other}: kubeadmcfg.yaml still lists the old members ({error.Message}). Run Install-EtcdCluster to update it.");
+                $"{other}: kubeadmcfg.yaml still has the old member list ({error.Message}). Run Install-EtcdCluster to update the file.");
     }
 
     private bool IsHealthy(ClusterView view) => view.Find(Member) is { ServingState: EtcdServingState.Serving };
@@ -315,7 +315,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         string found = seen.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : "none";
         if (found != id)
         {
-            string change = $"{Topology.DataDirectory} should hold the data of member {id} (member ID found: {found})";
+            string change = $"{Topology.DataDirectory} does not hold the data of member {id} (member ID in that directory: {found})";
             throw new EtcdHostException(EtcdError.MemberIdentityConflict, session.HostName, Member.Name, change) { Subject = Member };
         }
 

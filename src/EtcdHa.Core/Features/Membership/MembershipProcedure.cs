@@ -33,7 +33,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     /// </summary>
     /// <param name="finishCommand">The command that finishes this change if it is interrupted.</param>
     protected Phase RecordChange(string finishCommand)
-        => new("record-change", "Record the membership change on the hosts, so that other commands can detect an unfinished change")
+        => new("record-change", "Record on the hosts that a membership change is in progress, so that other commands can detect it")
         {
             Pending = Change.On(Context.Topology.Members, "record the unfinished change"),
             Apply = token => OperationRecord.BeginAsync(Context.Hosts, OperationKind.MemberChange, finishCommand, token),
@@ -65,7 +65,7 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         },
     ];
 
-    protected static Phase RestartMember(ClusterMembership changed) => new("restart-member", "Restart the member with its data")
+    protected static Phase RestartMember(ClusterMembership changed) => new("restart-member", "Restart the member, keeping its data")
     {
         Pending = InstallPhase.Changes(changed.Topology, [changed.Member], "restart etcd"),
         Apply = token => changed.InstallAsync(catchUp: null, token),
@@ -76,13 +76,13 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
     /// <param name="warnings">Warnings that tell the operator what remains to be done after the change.</param>
     protected Phase[] Finish(ClusterMembership changed, EtcdTopology desired, EtcdMembershipStatus status, params string?[] warnings) =>
     [
-        new("update-topology", "Record the new list of members. No member restarts")
+        new("update-topology", "Record the new list of members. No member is restarted")
         {
             Pending =
             [
                 .. Change.OnWorkstation("update the topology"),
                 .. Change.On(
-                    desired.Members, $"update {MemberSteps.KubeadmConfigPath}, and the backup timer if there is one",
+                    desired.Members, $"update the file {MemberSteps.KubeadmConfigPath} and, if installed, the backup timer",
                     "delete the record of the unfinished membership change"),
             ],
             Apply = token => UpdateTopologyAsync(changed, desired, warnings, token),

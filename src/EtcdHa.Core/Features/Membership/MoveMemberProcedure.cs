@@ -30,10 +30,10 @@ internal sealed class MoveMemberProcedure(ClusterContext context, EtcdMember mem
 
         // The quorum guard must check the member at its old IP address, because etcd listens on the old address until the member restarts.
         (QuorumGuard quorumGuard, var restart) = (Context.With(state.Before).NewQuorumGuard(), new Disruption(EtcdQuorumStep.Restart, old));
-        return new($"Move {member} from {member.Address} to {moved.Member.Address}, with one restart{servers}",
+        return new($"Change the address of member {member} from {member.Address} to {moved.Member.Address}, restarting etcd once{servers}",
         [
             RecordChange($"Set-EtcdMember -Member {member} -Address {moved.Member.Address}"),
-            new Phase("renew-certificates", "Add the new address to the member's certificates")
+            new Phase("renew-certificates", "Add the member's new IP address to its certificates")
             {
                 Preconditions =
                 [

@@ -20,9 +20,9 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
     {
         ClusterMembership leaving = state.Leaving;
         string? keyWarning = !HasCaKey ? null
-            : $"{member} had the CA key, so the topology now has caKeyHost: none. The key is in {Context.Staging.CaKeyPath}: keep a "
-                + $"backup. The removed host still has a copy under {state.Desired.CertificatesDirectory}*: delete that copy. To put the "
-                + "key on another member, set caKeyHost and run Install-EtcdCluster.";
+            : $"The removed member {member} held the CA key, so the topology now has 'caKeyHost: none'. Back up the key file "
+                + $"{Context.Staging.CaKeyPath}. On the removed host, delete the copy of the key under "
+                + $"{state.Desired.CertificatesDirectory}*. To put the key on another member, set caKeyHost and run Install-EtcdCluster.";
         return new(
             $"Remove {member} from {Context.Topology} permanently: {SizeOf(state.Desired)}; API servers must "
             + $"no longer list {member.ClientUrl(Context.Topology)} in --etcd-servers"

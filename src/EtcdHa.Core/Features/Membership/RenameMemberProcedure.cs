@@ -8,7 +8,7 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
     : MembershipProcedure<ClusterMembership>(context)
 {
     protected override ProcedurePlan Plan(ClusterMembership state) => new(
-        $"Rename {member} to {state.Member}, with new certificates and one restart",
+        $"Rename member {member} to {state.Member}. The member gets new certificates and restarts once",
         [
             RecordChange($"Set-EtcdMember -Member {member} -NewName {state.Member}") with
             {
@@ -16,7 +16,7 @@ internal sealed class RenameMemberProcedure(ClusterContext context, EtcdMember m
                     [state.RequireInstallableAsync, token => QuorumGuard.RequirePossibleAsync(EtcdQuorumStep.Restart, [member], token)],
             },
             RestartMember(state),
-            new Phase("delete-old-files", "Delete the staged files of the old name")
+            new Phase("delete-old-files", "Delete the files for the member's old name from the staging folder")
             {
                 Pending = Change.OnWorkstation($"delete the configuration, certificates and keys of {member}"),
                 Apply = token => Task.Run(() => Context.Staging.RemoveMember(member), token),

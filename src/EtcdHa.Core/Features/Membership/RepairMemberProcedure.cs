@@ -144,7 +144,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             : state.Listed is null ? "the member is missing from etcd's member list"
             : state.HasDivergedData ? "the member's data differs from the data of the other members"
             : state.Listed.Reason;
-        return $"Replace {member} ({why}): remove it from the cluster and add it again{where}. Its data directory is renamed, not deleted";
+        return $"Replace member {member} ({why}): remove the member from the cluster and add it again{where}. "
+            + "Its data directory is renamed, not deleted";
     }
 
     // Returns the member that replaces the repaired one. If the replacement has a new IP address, its SSH target is changed to that

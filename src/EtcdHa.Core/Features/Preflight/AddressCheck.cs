@@ -20,8 +20,9 @@ internal sealed class AddressCheck : IHostCheck
         yield return own.Length == 0 ? Unknown(EtcdHostCheckKind.Address, "its addresses")
             : own.Contains(IPAddress.Parse(desired)) ? Pass(EtcdHostCheckKind.Address, $"{desired} is one of the host's addresses")
             : Error(
-                EtcdHostCheckKind.Address, $"{desired} is not one of the host's addresses ({others}), so etcd cannot listen on it",
-                "Set the member's address to an address of the host's own interfaces, or correct the member's SSH target. "
-                    + "A NAT address does not work.");
+                EtcdHostCheckKind.Address,
+                $"the member's address {desired} is not one of the host's addresses ({others}), so etcd cannot listen on it",
+                "Set the member's Address to the IP address of one of the host's network interfaces; a NAT address does not work. "
+                    + "If SSH connects to the wrong host, correct the member's SSH target instead.");
     }
 }

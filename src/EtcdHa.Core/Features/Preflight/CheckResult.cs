@@ -42,5 +42,5 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
 
     /// <summary>Creates a warning for a value that is missing from the host's output because a command on the host failed.</summary>
     public static CheckResult Unknown(EtcdHostCheckKind check, string what)
-        => Warn(check, $"the host did not report {what}", "Check this manually on the host.");
+        => Warn(check, $"the host did not report {what}", "Log in to the host and perform the check manually.");
 }

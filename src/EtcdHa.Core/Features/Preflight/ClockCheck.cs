@@ -29,8 +29,8 @@ internal static class ClockCheck
         TimeSpan skew = sample.Offset - median;
         TimeSpan certain = skew.Duration() - sample.Uncertainty;
         string finding = hosts == 1
-            ? "not compared, because only one host was inspected"
-            : $"the clock is {DescribeSkew(skew)} the median of {hosts} hosts, accurate to {Seconds(sample.Uncertainty)}";
+            ? "the clock was not compared with other hosts, because only one host was inspected"
+            : $"the host's clock is {DescribeSkew(skew)} the median time of {hosts} hosts (margin of error: {Seconds(sample.Uncertainty)})";
         const string Remedy = "Synchronize all hosts with chrony or systemd-timesyncd: "
             + "run timedatectl set-ntp true, then check with timedatectl.";
         yield return certain > ErrorThreshold ? Error(EtcdHostCheckKind.Clock, finding, Remedy) with { Value = skew }
@@ -40,8 +40,9 @@ internal static class ClockCheck
         {
             yield return Warn(
                 EtcdHostCheckKind.Clock,
-                $"the clock is {DescribeSkew(sample.Offset)} the workstation's clock, which sets the start time of new certificates",
-                "Correct the clock that is wrong. A host rejects a certificate whose start time is ahead of its own clock.") with
+                $"the host's clock is {DescribeSkew(sample.Offset)} the workstation's clock, which is used to date new certificates",
+                "Check the clocks of the host and the workstation, and correct the wrong one. "
+                    + "A host rejects certificates that are not yet valid according to its clock.") with
             { Target = "workstation", Value = sample.Offset };
         }
     }

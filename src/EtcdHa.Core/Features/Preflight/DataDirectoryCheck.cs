@@ -39,8 +39,8 @@ internal sealed class DataDirectoryCheck : IHostCheck
         string move = isBuilt
             ? "Use -StagingPath to specify the staging folder of the cluster that is installed on this host. "
                 + "If you no longer need that cluster, run Uninstall-EtcdMember to uninstall the member and move its data aside."
-            : "If the data is important, first find out which cluster it belongs to. "
-                + "Otherwise, move the directory aside with Install-EtcdCluster -StaleData MoveAside. Do not start etcd on this data.";
+            : "Do not start etcd on this data. If the data may be important, first find out which cluster it belongs to. "
+                + "If you do not need the data, move the directory aside with Install-EtcdCluster -StaleData MoveAside.";
         return evaluation.Owner switch
         {
             EtcdDataOwner.None => Pass(Kind, $"{found.Path} {(found.Exists ? "has no member data" : "does not exist yet")}"),
@@ -54,7 +54,8 @@ internal sealed class DataDirectoryCheck : IHostCheck
                 "Run Test-EtcdClusterHealth -Wait to see whether etcd starts. If it does not, check the etcd container's log."),
             EtcdDataOwner.ThisMember => Warn(Kind, text + ". The host has no manifest, and etcd would reuse this data", move),
             EtcdDataOwner.ThisCluster => Warn(
-                Kind, text, "An unexpected member ID is normal for a member that was added or moved after the bootstrap. " + move),
+                Kind, text,
+                "If the member was added or moved after the cluster was created, its ID normally differs from the expected ID. " + move),
             _ => Error(Kind, text, move),
         };
     }

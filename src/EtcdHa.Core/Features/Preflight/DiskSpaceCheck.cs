@@ -60,8 +60,8 @@ internal sealed class DiskSpaceCheck : IHostCheck
             : free + held >= recommended ? Pass(Kind, finding)
             : isData ? Warn(
                 Kind,
-                $"{finding}; {Size(recommended)} is recommended "
-                    + "(three times etcd's quota, for the database, snapshots and defragmentation)",
+                $"{finding}; {Size(recommended)} of free space is recommended "
+                    + "(three times etcd's storage quota, to leave room for the database, snapshots and defragmentation)",
                 $"{freeSpaceRemedy}, or lower {EtcdQuota.Flag}.")
             : Warn(Kind, $"{finding}; {Size(recommended)} is recommended", $"{freeSpaceRemedy}.");
         return result with { Value = free };

@@ -83,7 +83,7 @@ internal static class ImageCheck
         return answer.Value(prefix + "registry")?.Split('|', 2) switch
         {
             ["0", _] => Inform(
-                kind, $"{absent}: the kubelet will pull it before etcd starts; {host}:{port} is reachable",
+                kind, $"{absent}: the kubelet will pull the image before etcd starts; the registry {host}:{port} is reachable",
                 "Run Install-EtcdImage to pull the image in advance."),
             [not "no-tool" and var code, var output] => Warn(
                 kind,

@@ -36,7 +36,7 @@ internal sealed class KubeletCheck : IHostCheck
         return unit.IsRunning ? Pass(EtcdHostCheckKind.Kubelet, "running")
             : isConfigured ? Error(
                 EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
-                "Check journalctl -u kubelet on the host. Install-EtcdKubeletService restarts the kubelet and shows why it exits.")
+                "Check journalctl -u kubelet on the host, or run Install-EtcdKubeletService to restart the kubelet and see why it exits.")
                 with
             { IsFixedByInstall = true }
             : Inform(
@@ -51,8 +51,8 @@ internal sealed class KubeletCheck : IHostCheck
             : release == KubeletRelease.Read(desired) ? Pass(EtcdHostCheckKind.KubeletVersion, version, version)
             : Warn(
                 EtcdHostCheckKind.KubeletVersion, $"{version}, but the topology specifies {desired}",
-                $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the hosts' version. "
-                    + $"The manifest is generated for {desired}.")
+                $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the installed kubelet version. "
+                + "The etcd manifest is generated for the version in the topology.")
                 with
             { Value = version };
     }

@@ -34,8 +34,8 @@ internal sealed class ManifestCheck : IHostCheck
             yield return (folder.OtherEtcds.Contains(path)
                 ? Error(
                     EtcdHostCheckKind.ManifestFolder,
-                    $"{path} is another etcd manifest; the kubelet runs every file in the folder, including backup copies", Remedy)
-                : Warn(EtcdHostCheckKind.ManifestFolder, $"{path} is in the manifest folder; the kubelet runs it too", Remedy)) with
+                    $"{path} is another etcd manifest; the kubelet runs every file in the manifest folder, even backup copies", Remedy)
+                : Warn(EtcdHostCheckKind.ManifestFolder, $"the kubelet also runs {path}, which is in the manifest folder", Remedy)) with
             { Target = path };
         }
     }
@@ -44,14 +44,15 @@ internal sealed class ManifestCheck : IHostCheck
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Manifest;
         const string Remedy = "Run Install-EtcdStaticPod to replace the manifest. This restarts etcd.";
-        const string Empty = "is empty, possibly because of a power failure before the file was synced";
+        const string Empty = "the manifest is empty, possibly because the power failed before the file was written to disk";
         PathState found = answer.State.Paths[MemberSteps.ManifestPath];
         string? text = answer.Of(HostEtcd.ManifestQuery);
         string desired = EtcdManifest.Write(subject.Topology, subject.Member);
         return found.Kind == PathKind.Absent ? Pass(Kind, "does not exist yet")
-            : found.Kind != PathKind.File ? Error(Kind, "is not a regular file", "Move it out of the manifest folder.")
+            : found.Kind != PathKind.File
+                ? Error(Kind, "is not a regular file", "Move the directory, link or special file out of the manifest folder.")
             : BootstrapFlags.Keep(subject.Topology, desired, text) == text ? Pass(Kind, "exists and matches the topology")
-            : Warn(Kind, text is "" ? Empty : "exists but does not match the topology", Remedy)
+            : Warn(Kind, text is "" ? Empty : "the manifest exists but does not match the topology", Remedy)
                 with
             { IsFixedByInstall = true };
     }

@@ -56,10 +56,10 @@ internal sealed class PortCheck : IHostCheck
             .. Desired(subject).Select(desired => OfPort(
                 subject, desired.Key, Array.Find(sockets, s => desired.Any(w => s.ConflictsWith(IPAddress.Parse(w.Host), w.Port))),
                 listeners)),
-            others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd listens on the host")
+            others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd instance is listening on the host")
                 : Warn(
-                    EtcdHostCheckKind.OtherEtcd, "another etcd listens on the host: " + others,
-                    "Stop the other etcd and disable its unit, unless it is meant to run. "
+                    EtcdHostCheckKind.OtherEtcd, "another etcd instance is listening on the host: " + others,
+                    "If the other etcd instance is not needed, stop it and disable its systemd unit. "
                         + "Both instances share the disk, and clients may connect to the wrong one."),
         ];
     }
@@ -102,11 +102,11 @@ internal sealed class PortCheck : IHostCheck
         CheckResult result = socket is null ? Pass(Kind, $"{port} is free")
             : holder is null ? Error(
                 Kind, $"{port} is in use by an unknown process",
-                $"Find the process that uses the port with ss -ltnp (package iproute2) and stop it, or {another}")
+                $"Run 'ss -ltnp' (package iproute2) to find the process that uses the port. Stop that process, or {another}")
             : holder.IsMember ? Pass(Kind, $"{port} is in use by {subject.Member.Name}'s own etcd, process {holder.Id}")
             : Error(
                 Kind, $"{port} is in use by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
-                $"Stop the process that uses the port and the service that starts it, or {another}");
+                $"Stop the process that uses the port (and any service that starts that process), or {another}");
         return result with { Target = target, Value = holder?.Id };
     }
 

@@ -45,8 +45,8 @@ internal static class ReachabilityCheck
         }
 
         bool isRefused = output.Contains("refused", StringComparison.OrdinalIgnoreCase);
-        string open = $"Open TCP port {to.Port} on {to.Member.Name} ({to.Member.Address}) for {from.Name} ({from.Address}), "
-            + "in the firewalls of both hosts and between them.";
+        string open = $"Open TCP port {to.Port} on {to.Member.Name} ({to.Member.Address}) for connections from {from.Name} "
+            + $"({from.Address}). Check the firewalls on both hosts and any firewall between them.";
         return code == "0" ? Pass(Kind, $"{to.Name} accepts connections")
             : code == "no-tool" ? Inform(Kind, "not tested: the host has no bash, python3 or nc")
             : to.IsListening is null ? Inform(Kind, $"{to.Name} did not respond, and its host could not be inspected")
@@ -58,7 +58,7 @@ internal static class ReachabilityCheck
             : isRefused ? Error(Kind, $"{to.Name} refused the connection although a process is listening: a firewall rejects it", open)
             : Error(
                 Kind, $"{to.Name} cannot be reached: {Reason(output)}",
-                "The host has no route to the member or cannot resolve its name. Check with ip route get and getent hosts on the host.");
+                "The host has no route to the member or cannot resolve its name. On the host, run 'ip route get' and 'getent hosts'.");
     }
 
     /// <summary>Returns a description of why a connection failed.</summary>

@@ -74,7 +74,7 @@ internal sealed class RuntimeCheck : IHostCheck
         bool isReported = runtime.ReportsDriver && settings.Release >= KubeletRelease.WithDriverFromRuntime;
         if (runtime.CgroupDriver is { } driver)
         {
-            yield return configured == driver ? Pass(Driver, $"the kubelet and the runtime both use {driver}", driver)
+            yield return configured == driver ? Pass(Driver, $"the kubelet and the runtime both use the {driver} cgroup driver", driver)
                 : configured is null || isReported
                     ? Pass(Driver, $"the container runtime uses the {driver} cgroup driver, and the kubelet will use the same", driver)
                 : Error(

@@ -20,7 +20,7 @@ internal sealed class SecurityModuleCheck : IHostCheck
         {
             ("1", _) => Inform(
                 Kind, "SELinux is enforcing; if the container runtime uses SELinux, the data directory needs a label that etcd can access",
-                "If etcd is denied access to its files, run ausearch -m avc -ts recent.") with
+                "If etcd is denied access to its files, run 'ausearch -m avc -ts recent' to list the recent SELinux denials.") with
             { Value = "SELinux enforcing" },
             ("0", _) => Pass(Kind, "SELinux is permissive", "SELinux permissive"),
             (_, "Y") => Pass(Kind, "AppArmor is enabled", "AppArmor"),

@@ -14,8 +14,8 @@ internal sealed class SwapCheck : IHostCheck
     public IEnumerable<CheckResult> Evaluate(PreflightSubject subject, HostAnswer answer)
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Swap;
-        const string Remedy = "Run swapoff -a, and remove the swap entry from /etc/fstab or mask its unit. "
-            + "A member that is swapped out misses its heartbeats.";
+        const string Remedy = "Run swapoff -a. Then remove the swap entry from /etc/fstab, or mask the systemd swap unit. "
+            + "etcd misses heartbeats when its memory is swapped out.";
 
         // The first line of /proc/swaps is the header.
         string[] lines = answer.Values("swap");
@@ -23,8 +23,9 @@ internal sealed class SwapCheck : IHostCheck
         yield return lines.Length == 0 ? Unknown(Kind, "whether swap is on")
             : areas.Length == 0 ? Pass(Kind, "no swap")
             : KubeletConfiguration.TurnsOff(subject.Kubelet.Setting, "failSwapOn")
-                ? Warn(Kind, $"swap is on: {areas}; the kubelet is configured to allow swap", Remedy)
-            : answer.State.Units[MemberSteps.KubeletUnit].IsRunning ? Warn(Kind, $"swap is on: {areas}; the kubelet runs anyway", Remedy)
-            : Error(Kind, $"swap is on: {areas}; the kubelet does not start while swap is on", Remedy);
+                ? Warn(Kind, $"swap is enabled on {areas}; the kubelet is configured to allow swap", Remedy)
+            : answer.State.Units[MemberSteps.KubeletUnit].IsRunning
+                ? Warn(Kind, $"swap is enabled on {areas}; the kubelet is running nevertheless", Remedy)
+            : Error(Kind, $"swap is enabled on {areas}; the kubelet does not start while swap is enabled", Remedy);
     }
 }

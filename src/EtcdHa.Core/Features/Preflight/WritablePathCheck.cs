@@ -75,9 +75,9 @@ internal sealed class WritablePathCheck : IHostCheck
             $"{user} cannot write to {path}: {reason}",
             !isDenied ? "Remount the file system as writable, or free up space on it. Check with findmnt -T and df."
                 : user == "root"
-                    ? "SELinux, AppArmor or an immutable attribute denies root access. "
+                    ? "Even root is denied access, because of SELinux, AppArmor or an immutable file attribute. "
                         + "Check with ausearch -m avc -ts recent, journalctl -k and lsattr -d."
-                : "The SSH user must have and own a home directory, because kubeadmcfg.yaml is stored there. Check with ls -ld.");
+                : "Give the SSH user a home directory that the user owns; kubeadmcfg.yaml is stored there. Check the owner with ls -ld.");
     }
 
     private static string[] Paths(PreflightSubject subject) =>

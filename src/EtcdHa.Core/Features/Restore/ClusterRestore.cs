@@ -420,7 +420,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             throw new EtcdClusterException(EtcdError.RestoreQuotaExceeded, desired, alarms, armed.DbSize, quota) { Subject = desired };
         }
 
-        context.Events.Warning($"The snapshot contains the alarm {alarms}. Disarming it, because the database is below its quota.");
+        context.Events.Warning(
+            $"The snapshot contains the alarm {alarms}. Disarming the alarm, because the database size is below its quota.");
         foreach ((string id, EtcdAlarmKind alarm)
             in await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
         {

@@ -94,7 +94,8 @@ internal sealed class RecoveryOptions(ClusterContext context)
 
     private EtcdRecoveryOption Repair(MemberData target) => Of(target, EtcdRecoveryMethod.Repair) with
     {
-        Description = $"Remove {target.Member.Name} from the cluster and add it again. It copies the data from the other members.",
+        Description = $"Remove {target.Member.Name} from the cluster and add it again. "
+            + "The member then copies the data from the other members.",
         Command = CommandText.For(context.Topology, "Repair-EtcdMember", $"-Member {target.Member.Name}"),
     };
 

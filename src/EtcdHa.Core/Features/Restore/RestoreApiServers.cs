@@ -26,7 +26,7 @@ internal sealed class RestoreApiServers(
     /// restore.</summary>
     public string Advice => "etcd was restored. "
         + (_restarted.Count > 0 ? $"The API server was restarted on {string.Join(", ", _restarted)}. Restart any other API server. "
-            : "No API server was restarted. Restart all of them now. ")
+            : "No API server was restarted. Restart all API servers now. ")
         + "The other Kubernetes components also cache data from before the restore. On each control plane host, run "
         + "'sudo kill $(pidof kube-controller-manager kube-scheduler)'; the kubelet starts them again. Then run "
         + "'sudo systemctl restart kubelet' on every node, and restart operators and other controllers with 'kubectl rollout restart'.";

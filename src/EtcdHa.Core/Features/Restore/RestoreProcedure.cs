@@ -36,7 +36,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         [
             Restore.Preflight(state),
             MemberCertificatesPhase.For(Context.With(desired), state.WithoutCertificates),
-            new("prepare", "Record the restore on the hosts, and find etcd's restore tool")
+            new("prepare", "Record on the hosts that a restore is in progress, and find etcd's restore tool")
             {
                 Preconditions = [token => Restore.RequireQuorumLostAsync(state, token)],
                 Pending = Change.On(open, $"create {folder}, and pull the etcd image if it is missing"),
@@ -50,14 +50,14 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On(empty, Stop),
                 Apply = token => Restore.StopAsync(state, empty, token),
             },
-            new Phase("stop-survivor", $"Stop all members, {state.Source.Survivor} last, and keep that member's database")
+            new Phase("stop-survivor", $"Stop all members, with member {state.Source.Survivor} last, and keep the last member's database")
             {
                 Pending = Change.On(open.Except(empty), Stop),
                 Apply = token => Restore.StopSurvivorAsync(state, token),
             }.When(stopsSurvivor),
             new("build-data", "Copy the snapshot to the hosts, verify its checksum, and restore it beside the old data")
             {
-                Pending = Change.On(open, $"write the snapshot, and the data restored from it, to {folder}"),
+                Pending = Change.On(open, $"write the snapshot and the restored data to the folder {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),
             },
             new("swap-data", "Verify again that there is no quorum, and replace the old data with the restored data")
@@ -75,7 +75,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.OnWorkstation("update the topology"),
                 Apply = async token => Topology = await Restore.RecordAsync(state, token),
             },
-            new("start-members", "Start all members together, disarm the snapshot's alarms, and wait until the members are healthy")
+            new("start-members", "Start all members together, disarm any alarms saved in the snapshot, and wait until all are healthy")
             {
                 Preconditions = [token => Restore.RequireInstallableAsync(state, token)],
                 Pending = InstallPhase.Changes(desired, state.Members, "start etcd"),

@@ -41,7 +41,7 @@ internal sealed record RestoreSource(string Id)
     {
         string[] peers = [.. snapshot.Members.SelectMany(m => m.PeerUrls)];
         return topology.Members.Any(m => peers.Contains(m.PeerUrl(topology)))
-            ? null : "the snapshot comes from another cluster, with the members " + string.Join(", ", peers);
+            ? null : "the snapshot comes from another cluster, whose members have the peer URLs " + string.Join(", ", peers);
     }
 
     /// <summary>Downloads the surviving member's database to the workstation, and checks it like a snapshot.</summary>
@@ -58,7 +58,7 @@ internal sealed record RestoreSource(string Id)
             EtcdSnapshot found = SnapshotReader.Read(copy, path, cancellationToken);
             RestoreSource fetched = found.Sha256 != database.Sha256
                     ? throw new EtcdClusterException(
-                        EtcdError.SnapshotCorrupt, Id, "the checksum of the downloaded database differs from that of the file on the host")
+                        EtcdError.SnapshotCorrupt, Id, "the downloaded database and the original file on the host have different checksums")
                 : found.Integrity == EtcdSnapshotIntegrity.Invalid
                     ? throw new EtcdClusterException(EtcdError.SurvivorDataCorrupt, Id, found.Findings[^1]) { Subject = Survivor }
                 : this with { File = copy, Content = found };

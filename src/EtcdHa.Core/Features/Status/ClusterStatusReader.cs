@@ -105,8 +105,8 @@ internal sealed class ClusterStatusReader(
         {
             quorum = ClusterStatus.Nothing(
                 topology,
-                $"another cluster answers at these addresses, with ID {quorum.ClusterId} (see Test-EtcdClusterHealth); "
-                    + $"if that is the intended cluster, set clusterId: {quorum.ClusterId} in the topology");
+                $"another cluster answers at the members' addresses; its ID is {quorum.ClusterId} (see Test-EtcdClusterHealth); "
+                    + $"if that is the intended cluster, set 'clusterId: {quorum.ClusterId}' in the topology");
         }
 
         return Evaluate(stagingPath, quorum, await ending, await saving, await controlPlane);

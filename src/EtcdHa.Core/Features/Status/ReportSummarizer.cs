@@ -58,7 +58,7 @@ internal static class ReportSummarizer
 
         if (material.Run is { Outcome: not (EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged) } run)
         {
-            yield return new(ReportSeverity.Problem, null, $"the outcome of running the plan is {run.Outcome}: {run.Reason}");
+            yield return new(ReportSeverity.Problem, null, $"the plan was run and ended with the outcome {run.Outcome}: {run.Reason}");
         }
 
         if (material.Pending is { IsEmpty: false } pending)
@@ -100,7 +100,8 @@ internal static class ReportSummarizer
 
             if (member.Host.Image is { } image && image != report.Cluster.Image)
             {
-                yield return new(ReportSeverity.Warning, member.Name, $"the manifest uses {image} instead of {report.Cluster.Image}");
+                yield return new(
+                    ReportSeverity.Warning, member.Name, $"the manifest uses the image {image} instead of {report.Cluster.Image}");
             }
         }
 

@@ -22,7 +22,8 @@ internal static class StatusMetrics
         ("lag_entries", "Number of Raft log entries that the slowest member has not applied yet.", s => s.Lag),
         ("certificate_end_timestamp_seconds", "Earliest expiration time of the cluster's certificates.",
             s => s.CertificateNotAfter?.ToUnixTimeSeconds()),
-        ("control_plane_checked", "1 if the certificates of all API servers were checked.", s => s.IsControlPlaneChecked ? 1 : 0),
+        ("control_plane_checked", "1 if the certificates of all API servers were checked, otherwise 0.",
+            s => s.IsControlPlaneChecked ? 1 : 0),
         ("verified_backup_timestamp_seconds", "Time of the newest verified backup.", s => s.VerifiedBackup?.ToUnixTimeSeconds()),
         ("checked_timestamp_seconds", "Time at which the cluster's status was queried.", s => s.Time.ToUnixTimeSeconds()),
     ];

@@ -113,7 +113,8 @@ internal static class MemberRemover
         [
             .. removal.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),
             .. removal.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host no longer takes backups")),
-            .. removal.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the drop-in was removed")),
+            .. removal.Values("restarted")
+                .Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the unit's systemd drop-in file was removed")),
         ];
 
         static EtcdStepResult Result(string action, string target, EtcdChange change, string reason)

@@ -44,7 +44,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
         string effect = state.Effect is null ? "" : $" ({state.EffectText})";
         return new($"Uninstall members of {Topology}. Files are renamed, not deleted{effect}",
         [
-            new Phase("check-quorum", "Hand over the leadership, and verify that the other members keep the quorum")
+            new Phase("check-quorum", "Transfer etcd leadership, and verify that the remaining members keep the quorum")
             {
                 Preconditions = [_ => RequireQuorum(state)],
                 Verify = token => QuorumGuard.WaitUntilSafeToStopAsync(state.Running, token),
@@ -52,7 +52,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
 
             // Save the backup schedule in the topology before uninstalling the members, because the uninstall removes their backup timers.
             // A later restore uses the saved schedule to install the timers again.
-            new Phase("record-backup-schedule", "Record the schedule of the backup timers")
+            new Phase("record-backup-schedule", "Save the hosts' backup schedule in the topology")
             {
                 Pending = Change.OnWorkstation("update the topology"),
                 Apply = async token

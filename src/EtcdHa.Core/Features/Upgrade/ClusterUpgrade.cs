@@ -194,7 +194,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             : problems.Length == 0
                 ? Row(
                     EtcdUpgradeCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
-                    $"The unhealthy member gets etcd {Next} first. The others follow once it is healthy.")
+                    $"The unhealthy member is updated to etcd {Next} first. When it is healthy, the other members are updated.")
             : Row(
                 EtcdUpgradeCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
                 "Repair the cluster first. Run Get-EtcdCluster and Test-EtcdClusterHealth for details.");
@@ -228,7 +228,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                 version.Minor == _oldest.Minor
                     ? $"you can roll back at any time with Update-EtcdCluster -EtcdVersion {_oldest}, "
                         + $"because every etcd {version.ToString(2)} can read the data"
-                    : "Update-EtcdCluster -Undo can roll back while a member still has the old etcd version (see -HoldLast); "
+                    : "Update-EtcdCluster -Undo can roll back the upgrade while any member runs the old etcd version (see -HoldLast); "
                         + "after that, a rollback needs "
                         + (version.Minor >= EtcdUpgrade.FirstWithDowngrade ? "Update-EtcdCluster -Downgrade" : "a snapshot restore"),
                 EtcdCheckSeverity.Information);
@@ -309,7 +309,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                     + Snapshot
             : path.Count > 1 ? $"Downgrade one version at a time, with Update-EtcdCluster -Downgrade: {string.Join(", then ", path)}."
             : MayDowngrade ? null
-            : "Use -Downgrade to have etcd convert the data for that version first. " + Snapshot;
+            : "Use -Downgrade, so that etcd first converts its data for the older version. " + Snapshot;
     }
 
     // Runs the pre-upgrade checks that have to send additional requests to etcd.
@@ -328,7 +328,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                 ? Row(
                     EtcdUpgradeCheckKind.Authentication, "authentication is enabled, which a mix of etcd 3.4 and 3.5 does not support",
                     EtcdCheckSeverity.Error,
-                    "Run etcdctl auth disable first, and etcdctl auth enable once all members have the new version.")
+                    "Run 'etcdctl auth disable' first. When all members run the new version, run 'etcdctl auth enable'.")
                 : Row(EtcdUpgradeCheckKind.Authentication, "authentication is disabled")));
         }
 

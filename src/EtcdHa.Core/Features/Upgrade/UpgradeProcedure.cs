@@ -53,7 +53,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             $"Update-EtcdCluster -EtcdVersion {ClusterUpgrade.VersionOf(upgrade.Last)}{(request.MayDowngrade ? " -Downgrade" : "")}";
         Phase[] change =
         [
-            new("record-upgrade", "Record the upgrade on the hosts, so that other commands detect it")
+            new("record-upgrade", "Record on the hosts that an upgrade is in progress, so that other commands can detect it")
             {
                 Pending = Change.On(Topology.Members, "record the unfinished upgrade"),
                 Apply = token => RecordAsync(upgrade, finish, token),
@@ -216,7 +216,7 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         {
             const string Remedy = "Add the settings that the cluster was built with, such as caKeyHost or kubelet, to the topology. Or "
                 + "run Install-EtcdCluster first, which shows the other changes and asks for confirmation.";
-            string finding = $"the hosts need changes other than the etcd version: {others}";
+            string finding = $"besides the etcd version, the topology requires other changes on the hosts: {others}";
             throw new EtcdClusterException(EtcdError.UpgradeRefused, plan!.Topology, finding, Remedy) { Subject = plan };
         }
 

@@ -178,7 +178,9 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
             Findings =
             [
                 .. peer.Findings,
-                new(EtcdCertificateState.PeerAddressNotInSan, $"the SANs lack {missing}, the host's source address for peer connections"),
+                new(
+                    EtcdCertificateState.PeerAddressNotInSan,
+                    $"the certificate's SANs do not include the address {missing}, from which the host connects to the other members"),
             ],
         };
     }

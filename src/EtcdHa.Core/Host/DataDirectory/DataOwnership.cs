@@ -37,7 +37,7 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
         {
             return new(
                 EtcdDataOwner.Unknown,
-                holds + "; the topology's initial-cluster-token has not been generated yet, so the IDs cannot be compared");
+                holds + "; the data's cluster cannot be identified, because the topology has no initial-cluster-token yet");
         }
 
         string founded = EtcdIds.Hex(EtcdIds.ClusterId(topology));
@@ -46,9 +46,9 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             : ids.MemberId == EtcdIds.MemberId(topology, member)
                 ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data{SharedIds(topology)}")
             : found.IsListedAt(member.PeerUrl(topology))
-                ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data, according to the member list in that directory")
+                ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data, according to the member list stored with the data")
                     { IsListed = true }
-            : new(EtcdDataOwner.ThisCluster, $"{holds}: the topology's cluster, but {WhichMember(topology, member, ids)}");
+            : new(EtcdDataOwner.ThisCluster, $"{holds}: the cluster matches the topology, but {WhichMember(topology, member, ids)}");
     }
 
     private static string Written(DataDirectoryState found) => found.WrittenAt is { } at
@@ -57,18 +57,18 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
 
     private static string OtherBootstrap(EtcdTopology topology, WalMetadata ids)
         => topology.InitialClusterToken is not null && EtcdIds.ClusterId(topology with { InitialClusterToken = null }) == ids.ClusterId
-            ? " (the data is from a cluster with the same members and etcd's default initial-cluster-token)"
+            ? " (the data is from a cluster that had the same members but used etcd's default initial-cluster-token)"
             : "";
 
     // Returns a warning text if another cluster could have the same member and cluster IDs. The kubeadm HA etcd guide sets no
     // initial-cluster-token, so all clusters that are built by that guide on the same addresses have the same IDs.
     private static string SharedIds(EtcdTopology topology) => EtcdIds.AreUnique(topology)
         ? ""
-        : "; without a unique initial-cluster-token, an older cluster on the same addresses would have the same IDs";
+        : "; the data could also be from an older cluster on the same addresses, because the initial-cluster-token is not unique";
 
     private static string WhichMember(EtcdTopology topology, EtcdMember member, WalMetadata ids)
         => topology.Members.FirstOrDefault(m => EtcdIds.MemberId(topology, m) == ids.MemberId) is { } other
-            ? $"the data of {other.Name}, not of {member.Name}"
-            : $"the member ID is not the ID that {member.Name} got at bootstrap ({EtcdIds.Hex(EtcdIds.MemberId(topology, member))}): "
-                + "the member was added later, or had a different peer URL";
+            ? $"the data belongs to member {other.Name}, not to member {member.Name}"
+            : $"the member ID in the data is not the original ID of {member.Name} ({EtcdIds.Hex(EtcdIds.MemberId(topology, member))}). "
+                    + "The member that wrote the data joined after the cluster was created, or had a different peer URL";
 }

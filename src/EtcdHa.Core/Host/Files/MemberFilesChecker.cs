@@ -141,8 +141,8 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
             ? staged.Key
             : inspected.PublicKey(name);
         string? text = key is null && inspected.IsUnreadable(name) ? "cannot be read as an unencrypted private key"
-            : key is null ? $"the private key was not checked against {certificateName}: "
-                + "the host has no openssl, and this key is not in the staging folder"
+            : key is null ? $"the private key was not checked against the certificate {certificateName}: "
+                + "openssl is not installed on the host, and the staging folder has no copy of the key"
             : key.Problem is { } problem ? problem
             : certificate is null || CertificateChecks.NotAfterOf(certificate) is null
                 ? $"the private key was not checked: {certificateName} is missing or is not a certificate"

@@ -153,9 +153,9 @@ internal static class ImagePuller
     {
         string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
         return !tool.IgnoresRuntimeSettings ? ""
-            : ". ctr uses neither containerd's registry credentials nor its proxy."
-                + (mirror is null ? "" : $" It also ignores registry.mirrors.\"{mirror}\" in containerd's configuration.")
-                + " Install crictl on the host to pull with all of containerd's settings.";
+            : ". The ctr tool does not use containerd's registry credentials or proxy settings."
+                + (mirror is null ? "" : $" The ctr tool also ignores registry.mirrors.\"{mirror}\" in containerd's configuration.")
+                + " Install crictl on the host, so that images are pulled with all of containerd's settings.";
     }
 
     // Returns a script that chooses which directory of registry settings to pass to ctr. containerd's config_path can list several such

@@ -48,7 +48,7 @@ internal static class KubeletCustomSettings
             string guidePath = KubeletOptions.GuideConfigPath;
             if (change.Path == options.DropInPath && guidePath != options.ConfigPath && old.Contains(guidePath, StringComparison.Ordinal))
             {
-                WarnIfDropped(guidePath, texts[guidePath], "no drop-in refers to this file any more");
+                WarnIfDropped(guidePath, texts[guidePath], "no systemd drop-in refers to this file any more");
             }
 
             // Name the backup after the checksum of the file that is replaced. Repeating the command then creates no second backup, and
@@ -65,7 +65,7 @@ internal static class KubeletCustomSettings
             string lost = string.Join(", ", KubeletFiles.DroppedSettings(text, options, settings));
             if (lost.Length > 0)
             {
-                warnings.Add($"{path} sets {lost}, which the kubelet will no longer use; {where}. "
+                warnings.Add($"The file {path} sets {lost}, which the kubelet will no longer use; {where}. "
                     + "To keep a KubeletConfiguration field, add it to kubelet.settings in the topology.");
             }
 

@@ -159,7 +159,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdHaException)
             {
-                run.Log.Verbose($"{shell().Host}: the host did not respond to a lock heartbeat.");
+                run.Log.Verbose($"{shell().Host}: the host did not respond to the heartbeat that renews EtcdHa's lock on the host.");
             }
         }
     }

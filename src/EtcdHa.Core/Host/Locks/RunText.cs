@@ -50,8 +50,8 @@ internal static class RunText
         string where = run.StepInFlight is { } step
             ? $"in the step '{step.Action}'{(run.HostName is null ? $" on {step.HostName}" : "")} that started at {Time(step.StartedAt)}"
             : "between two steps";
-        return $"{run.HostName ?? run.StagingPath}: an earlier EtcdHa command {how}, {where}: {Describe(run)}. "
-            + "The current command removes the temporary files that were left behind, and continues the work.";
+        return $"{run.HostName ?? run.StagingPath}: an earlier EtcdHa command {how}, {where}. That command was run by {Describe(run)}. "
+            + "The current command removes the leftover temporary files and continues the work.";
     }
 
     /// <summary>Describes a cmdlet execution by its owner, process, command and start time.</summary>

@@ -6,8 +6,8 @@ namespace EtcdHa.Core.Spec.Releases;
 /// </summary>
 internal static class EtcdAdvisories
 {
-    private const string Compaction = "can revert to older revisions if it exits during a compaction. Use ";
-    private const string Defragmentation = "can corrupt its data if it is defragmented while receiving a snapshot from the leader. Use ";
+    private const string Compaction = "can revert to older revisions if the etcd process exits during a compaction. ";
+    private const string Defragmentation = "can corrupt its data if it is defragmented while receiving a snapshot from the leader. ";
 
     private static readonly (Version From, Version Before, string Text)[] All =
     [
@@ -15,19 +15,19 @@ internal static class EtcdAdvisories
             "can lose committed writes on a member that is killed under load. Use 3.5.6 or newer (etcd CHANGELOG/README.md, "
                 + "etcd-io/etcd#13766)."),
         (new(3, 5, 3), new(3, 5, 6),
-            "is older than its maintainers recommend for production. Use 3.5.6 or newer (etcd CHANGELOG/README.md)."),
+            "is older than the etcd maintainers recommend for production. Use 3.5.6 or newer (etcd CHANGELOG/README.md)."),
         (new(3, 2, 0), new(3, 4, 22),
-            "is older than its maintainers recommend for production. Use 3.4.22 or newer (etcd CHANGELOG/README.md)."),
+            "is older than the etcd maintainers recommend for production. Use 3.4.22 or newer (etcd CHANGELOG/README.md)."),
         (new(3, 5, 0), new(3, 5, 26),
             "cannot be upgraded directly to etcd 3.6, because removed members may reappear. Upgrade every member to 3.5.32 or newer first "
             + "(etcd.io/docs/latest/upgrades/upgrade_3_6, etcd-io/etcd#20995)."),
-        (new(3, 4, 0), new(3, 4, 32), Compaction + "3.4.32 or newer (etcd-io/etcd#17864)."),
-        (new(3, 5, 0), new(3, 5, 14), Compaction + "3.5.14 or newer (etcd-io/etcd#17865)."),
+        (new(3, 4, 0), new(3, 4, 32), Compaction + "Use 3.4.32 or newer (etcd-io/etcd#17864)."),
+        (new(3, 5, 0), new(3, 5, 14), Compaction + "Use 3.5.14 or newer (etcd-io/etcd#17865)."),
         (new(3, 5, 0), new(3, 5, 17),
             "can apply a transaction partially. Use 3.5.17 or newer (etcd-io/etcd#18799)."),
-        (new(3, 4, 0), new(3, 4, 38), Defragmentation + "3.4.38 or newer (etcd-io/etcd#20653)."),
-        (new(3, 5, 0), new(3, 5, 23), Defragmentation + "3.5.23 or newer (etcd-io/etcd#20653)."),
-        (new(3, 6, 0), new(3, 6, 5), Defragmentation + "3.6.5 or newer (etcd-io/etcd#20653)."),
+        (new(3, 4, 0), new(3, 4, 38), Defragmentation + "Use 3.4.38 or newer (etcd-io/etcd#20653)."),
+        (new(3, 5, 0), new(3, 5, 23), Defragmentation + "Use 3.5.23 or newer (etcd-io/etcd#20653)."),
+        (new(3, 6, 0), new(3, 6, 5), Defragmentation + "Use 3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
     // The etcd versions that have no time limit for TLS handshakes, which allows a denial-of-service attack. These versions are kept

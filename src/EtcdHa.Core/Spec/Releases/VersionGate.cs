@@ -27,7 +27,7 @@ internal static class VersionGate
         // Old kubeadm versions (before kubernetes/kubernetes#81385) write a liveness probe that runs a shell command; see EtcdProbe in
         // kubeadm's util/staticpod. That probe fails with the etcd 3.6 images of Kubernetes, which contain no shell.
         (shape => !shape.ListensForMetrics, EtcdVersionSpan.Of("3.2.0", "3.6.0"),
-            "the manifest's probe needs a shell in the image"),
+            "the manifest's liveness probe runs a shell command, so the etcd image must contain a shell"),
     ];
 
     /// <summary>Checks that a normalized topology's etcd image supports the manifest's flags and probes.</summary>
@@ -125,7 +125,7 @@ internal static class VersionGate
         // Kubernetes version, tell the user how to look up the image tag.
         bool isKnown = KubernetesReleases.All.Any(r => r.Minor == KubernetesReleases.Of(topology).Minor);
         string tag = isKnown ? $"image tag {EtcdImage.TagOf(topology with { ImageTag = null })}"
-            : "the image tag from kubeadm config images list";
+            : "the etcd image tag that 'kubeadm config images list' prints";
         string own = $"Kubernetes {topology.KubernetesVersion} with {tag}";
         KubernetesRelease? nearest = ByDistance(topology)
             .FirstOrDefault(r => Conflict(topology with { KubernetesVersion = r.Newest.ToString() }) is null);

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Spec.Topology;
 internal static partial class ArgumentRules
 {
     private const string AddressAndPorts = "Set the member's Address, ClientPort and PeerPort instead.";
-    private const string Certificates = "Set CertificatesDirectory. The file names in that directory are fixed by kubeadm.";
+    private const string Certificates = "Set CertificatesDirectory instead. The files in that directory must have kubeadm's file names.";
 
     /// <summary>The flags that cannot be extra arguments, each with the reason or the setting to use instead.</summary>
     private static readonly Dictionary<string, string> Owned = new(StringComparer.Ordinal)
@@ -18,7 +18,7 @@ internal static partial class ArgumentRules
         ["name"] = "Set the member's Name.",
         ["data-dir"] = "Set DataDirectory.",
         ["initial-cluster"] = "The flag is generated from Members.",
-        ["initial-cluster-state"] = "The flag is set automatically: 'new' before the cluster is bootstrapped, and 'existing' afterward.",
+        ["initial-cluster-state"] = "EtcdHa sets this flag to 'new' before the cluster is bootstrapped, and to 'existing' afterward.",
         [MemberArguments.InitialClusterToken] = "Set InitialClusterToken.",
         ["listen-peer-urls"] = AddressAndPorts,
         ["listen-client-urls"] = AddressAndPorts,
@@ -33,8 +33,8 @@ internal static partial class ArgumentRules
         ["client-cert-auth"] = "Clients must present a certificate, because etcd has no other access control.",
         ["peer-client-cert-auth"] = "Peers must present a certificate, because etcd has no other access control.",
         ["config-file"] = "etcd ignores all flags when it has a configuration file. Pass the settings as extra arguments.",
-        ["discovery"] = "Discovery is not used. List the members in Members.",
-        ["discovery-srv"] = "Discovery is not used. List the members in Members.",
+        ["discovery"] = "EtcdHa does not use etcd's discovery. List the members in the topology's Members setting.",
+        ["discovery-srv"] = "EtcdHa does not use etcd's discovery. List the members in the topology's Members setting.",
         ["force-new-cluster"] = "With this flag, each member would form its own single-member cluster whenever it starts.",
     };
 
@@ -201,7 +201,8 @@ internal static partial class ArgumentRules
             return;
         }
 
-        string? reason = variable.Value.Length > 0 ? $"the variable has both a field path and the value '{variable.Value}'"
+        string? reason = variable.Value.Length > 0
+            ? $"the environment variable has both a pod field path and the literal value '{variable.Value}'"
             : FieldPath().IsMatch(path) ? null
             : $"'{path}' is not a pod field that the kubelet supports";
         if (reason is not null)

@@ -34,7 +34,7 @@ internal static class ArgumentValues
     [
         .. topology.ExtraArgs.Where(IsInvalidNumber).Select(a => string.Create(
             CultureInfo.InvariantCulture,
-            $"{a}: etcd requires an integer of at least {Numbers[a.Name]}. Specify bytes or milliseconds without a unit.")),
+            $"The argument {a} must be an integer of at least {Numbers[a.Name]}. Specify bytes or milliseconds without a unit.")),
         .. Elections(topology),
         .. Repeats(topology),
         .. TlsVersion(topology),
@@ -46,7 +46,7 @@ internal static class ArgumentValues
     public static IEnumerable<string> TimerMismatchWarnings(EtcdTopology topology)
         => from timer in new[] { Heartbeat, Election }
            where topology.Members.DistinctBy(m => m.ExtraValue(topology, timer)).Count() > 1
-           select $"{timer} is not the same on all members. Different values can disrupt leader elections.";
+           select $"The etcd argument {timer} is not the same on all members. Different values can disrupt leader elections.";
 
     // Checks whether an integer etcd flag has a value that is not a number or is too small. etcd exits if the value is not a number. A
     // small value can make etcd unusable: for example, with a quota-backend-bytes of a few bytes, etcd rejects every write.
@@ -72,8 +72,8 @@ internal static class ArgumentValues
     {
         if (topology.ExtraArgs.LastOrDefault(a => a.Name == "tls-min-version")?.Value == "TLS1.3")
         {
-            yield return "tls-min-version=TLS1.3: EtcdHa cannot connect to etcd from Windows 10, Windows Server 2019 and earlier, or "
-                + "macOS, even with -ThroughSsh. PowerShell supports only TLS 1.2 there.";
+            yield return "With tls-min-version=TLS1.3, EtcdHa cannot connect to etcd from Windows 10, Windows Server 2019 and earlier, or "
+                + "macOS, even with -ThroughSsh. PowerShell supports only TLS 1.2 on those systems.";
         }
     }
 
@@ -95,7 +95,7 @@ internal static class ArgumentValues
             if (others.Length > 0 && flag.Key != EtcdFlags.FeatureGates)
             {
                 string why = areSorted ? $", because kubeadm {topology.KubernetesVersion} sorts the values of a repeated argument" : "";
-                yield return $"{flag.Key} is set more than once. etcd uses '{taken}'{why}. Ignored values: {others}.";
+                yield return $"The argument {flag.Key} is set more than once. etcd uses '{taken}'{why}. Ignored values: {others}.";
             }
         }
     }

@@ -76,7 +76,7 @@ internal static class BootstrapIds
 
         return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology expects cluster {bootstrapId}. The cluster was "
             + "bootstrapped with different members, peer URLs or initial-cluster-token. This is normal if members were removed or moved "
-            + $"later. Otherwise, {topology.DataDirectory} contains the data of an older cluster.";
+            + $"later. Otherwise, the data directory {topology.DataDirectory} contains the data of an older cluster.";
     }
 
     private static string LeftoverDataMessage(EtcdTopology topology, RunningIds answer, string own) =>

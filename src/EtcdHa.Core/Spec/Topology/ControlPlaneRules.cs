@@ -5,7 +5,7 @@ internal static class ControlPlaneRules
 {
     /// <summary>The message that a command reports when the topology lists no control plane hosts.</summary>
     public const string NotListed = "The API servers' client certificate was not checked, because the topology lists no control plane "
-        + "hosts. Run Copy-EtcdClientFiles HOST, or add the hosts to controlPlane in the topology file.";
+        + "hosts. Add the hosts to 'controlPlane' in the topology file, or run Copy-EtcdClientFiles with their host names.";
 
     /// <summary>Returns the control plane hosts, or an empty list if none are listed.</summary>
     public static IReadOnlyList<EtcdSshTarget> ControlPlaneHosts(this EtcdTopology topology) => topology.ControlPlane ?? [];

@@ -11,7 +11,8 @@ internal static class ListenerRules
     public static void Check(EtcdTopology topology, IReadOnlyList<EtcdMember> members, List<string> warnings)
     {
         warnings.AddRange(MemberListener.GivenUrls(topology).Where(g => MemberListener.Of(g.Flag, g.Url) is null).Select(
-            g => $"{g.Flag}: etcd cannot start with '{g.Url}'. Use http://address:port with an IP address and no path."));
+            g => $"etcd cannot start with the URL '{g.Url}' in the flag {g.Flag}. "
+                + "Use the form http://address:port, with an IP address and no path."));
         string? metrics = topology.ExtraArgs.LastOrDefault(a => a.Name == EtcdFlags.ListenMetricsUrls)?.Value;
         if (metrics?.StartsWith("https:", StringComparison.Ordinal) == true)
         {
@@ -52,7 +53,8 @@ internal static class ListenerRules
                 throw new EtcdTopologyException(
                     EtcdError.ExtraArgConflict,
                     listener.Flag,
-                    $"{member} cannot listen on the address of {other}. Set this flag for each member with New-EtcdMember -ExtraArg.");
+                    $"Member {member} cannot listen on the address of member {other}. "
+                        + "Set this flag separately for each member with New-EtcdMember -ExtraArg.");
             }
 
             // Reject two listen URLs with the same address and port. etcd would fail with "bind: address already in use".

@@ -65,8 +65,8 @@ internal static partial class SettingsRules
         if (KubernetesReleases.All[^1] is var newest && release.Minor > newest.Minor)
         {
             warnings.Add(
-                $"Kubernetes {version} is newer than this module. The etcd manifest, etcd flags and kubeadm API are assumed to match "
-                + $"Kubernetes {newest}.");
+                $"Kubernetes {version} is newer than any version that EtcdHa knows. EtcdHa assumes that the etcd manifest, etcd flags "
+                + $"and kubeadm API are the same as in Kubernetes {newest}.");
         }
         else if (version.Patch > release.CheckedPatch)
         {
@@ -138,8 +138,9 @@ internal static partial class SettingsRules
         if (topology.CertificateValidity > defaults.CertificateValidity || topology.CaCertificateValidity > defaults.CaCertificateValidity)
         {
             warnings.Add(
-                $"Certificates are valid longer than kubeadm recommends: {GoDuration.Format(defaults.CertificateValidity)} for leaf "
-                + $"certificates, {GoDuration.Format(defaults.CaCertificateValidity)} for the CA.");
+                "The certificate validity is longer than kubeadm recommends. The recommended maximum is "
+                + $"{GoDuration.Format(defaults.CertificateValidity)} for leaf certificates and "
+                + $"{GoDuration.Format(defaults.CaCertificateValidity)} for the CA.");
         }
     }
 
@@ -148,7 +149,7 @@ internal static partial class SettingsRules
     private static void CheckHealthCheckTimeout(TimeSpan timeout)
     {
         string? reason = timeout <= TimeSpan.Zero ? "zero or negative, so etcd's startup probe would allow etcd no time to start"
-            : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "so long that the failureThreshold of etcd's startup probe would overflow"
+            : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "too long: the failureThreshold of etcd's startup probe would overflow"
             : null;
         if (reason is not null)
         {

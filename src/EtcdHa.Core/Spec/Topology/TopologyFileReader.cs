@@ -123,7 +123,7 @@ internal static class TopologyFileReader
             catch (EtcdTopologyException e)
             {
                 throw parent.Error(
-                    e, node, EtcdError.TopologyFileValueInvalid, what, text, "[user@]host[:port], or a mapping with the field host");
+                    e, node, EtcdError.TopologyFileValueInvalid, what, text, "[user@]host[:port], or a YAML mapping with a 'host' field");
             }
         }
 

@@ -93,7 +93,7 @@ internal static partial class TopologyRules
         if (members > MaxAdvisedMembers)
         {
             warnings.Add(
-                $"The cluster has {members} members, but etcd recommends at most {MaxAdvisedMembers}. Each write waits for "
+                $"The cluster has {members} members, but etcd recommends at most {MaxAdvisedMembers}. Each write must be acknowledged by "
                 + $"{(members / 2) + 1} members.");
         }
 

@@ -71,7 +71,7 @@ internal abstract record YamlTree(int Line, int Column)
             // that the library parsed.
             Mark place = parser.Current?.End ?? Mark.Empty;
             throw new YamlTreeException(
-                "the text cannot be parsed after this position", (int)Math.Max(1, place.Line), (int)Math.Max(1, place.Column), e);
+                "the YAML cannot be parsed after this position", (int)Math.Max(1, place.Line), (int)Math.Max(1, place.Column), e);
         }
     }
 
@@ -80,7 +80,8 @@ internal abstract record YamlTree(int Line, int Column)
         ParsingEvent start = parser.Current!;
         if (anchors is not null && parser.TryConsume<AnchorAlias>(out AnchorAlias? alias))
         {
-            return anchors.GetValueOrDefault(alias.Value) ?? throw Refused(start, $"the alias {alias.Value} without a preceding anchor");
+            return anchors.GetValueOrDefault(alias.Value)
+                ?? throw Refused(start, $"a YAML alias (*{alias.Value}) that refers to no earlier anchor");
         }
 
         YamlTree node = ReadPlainNode(parser, depth, anchors);
@@ -175,7 +176,7 @@ internal abstract record YamlTree(int Line, int Column)
     // first mapping takes precedence.
     private static IEnumerable<(YamlScalar Key, YamlTree Value)> Merged(YamlTree value)
         => (value is YamlList list ? list.Items.Reverse() : [value]).SelectMany(item => item is YamlMap map ? map.Entries
-            : throw new YamlTreeException("the value of a merge key must be a mapping", item.Line, item.Column, null));
+            : throw new YamlTreeException("the value of a YAML merge key (<<) must be a mapping", item.Line, item.Column, null));
 
     private static YamlTreeException Refused(ParsingEvent place, string what) =>
         new($"{what} is not supported", (int)place.Start.Line, (int)place.Start.Column, null);

@@ -188,7 +188,7 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
         string errorText = RemoteText.LastLines(result.ErrorOutput.IsEmpty ? result.Output.Span : result.ErrorOutput.Span);
         string? missing = result.ExitStatus == RemoteShellProtocol.UnsupportedShell ? "sh with a built-in printf"
             : errorText.Contains(RemoteShellProtocol.ProcInputUnavailable, StringComparison.Ordinal)
-                ? "a /proc file system in which root can open the files of a user's process"
+                ? "a /proc file system that lets root access the open files of another user's process"
             : errorText.Contains("base64: ", StringComparison.Ordinal) ? "base64"
             : null;
         return missing is not null ? new EtcdHostException(EtcdError.RemoteToolNotFound, host, missing) { Subject = host }

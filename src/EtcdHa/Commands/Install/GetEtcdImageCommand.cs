@@ -57,7 +57,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     [Parameter(ParameterSetName = ByHost)]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "the newest version verified against kubeadm")]
+    [PSDefaultValue(Help = "the newest Kubernetes version that EtcdHa knows")]
     public string[]? KubernetesVersion { get; set; }
 
     /// <summary>The host on which to run kubeadm, as [user@]host[:port] or an object from New-EtcdSshTarget.</summary>
@@ -71,7 +71,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     /// kubeadm's repository for the Kubernetes version.
     /// </summary>
     [Parameter(ParameterSetName = ByTopology), Parameter(ParameterSetName = ByVersion)]
-    [ValidateNotNullOrEmpty, PSDefaultValue(Help = "registry.k8s.io; k8s.gcr.io before 1.25")]
+    [ValidateNotNullOrEmpty, PSDefaultValue(Help = "registry.k8s.io, or k8s.gcr.io for Kubernetes versions before 1.25")]
     public string? ImageRepository { get; set; }
 
     /// <summary>Returns all images of the Kubernetes version, not only the etcd image.</summary>

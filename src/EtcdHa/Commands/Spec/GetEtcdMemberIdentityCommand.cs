@@ -104,7 +104,8 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
         if (!EtcdIds.AreKnown(topology))
         {
             WriteWarning(
-                $"The topology of {topology} has no initial-cluster-token yet, so there are no IDs. New-EtcdKubeadmConfig creates one.");
+                $"The member and cluster IDs cannot be calculated, because the topology of {topology} has no initial-cluster-token yet. "
+                + "Run New-EtcdKubeadmConfig to create the token.");
         }
 
         WriteObject(MemberIdentities.Of(topology, staging), enumerateCollection: true);

@@ -61,7 +61,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "the newest Kubernetes version for which EtcdHa was tested against kubeadm")]
+    [PSDefaultValue(Help = "the newest Kubernetes version that EtcdHa was tested with")]
     public string? KubernetesVersion { get; set; }
 
     /// <summary>

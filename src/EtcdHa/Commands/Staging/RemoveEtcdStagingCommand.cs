@@ -72,8 +72,8 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     protected override void EndProcessing()
     {
         string effect = All ? "Remove configurations, certificates, private keys and safety snapshots"
-            : KeepCaKey ? "Remove the members' private keys and safety snapshots"
-            : "Remove all private keys, including the CA key, and safety snapshots";
+            : KeepCaKey ? "Remove the members' private keys and the safety snapshots"
+            : "Remove all private keys (including the CA key) and the safety snapshots";
         foreach ((string path, string given) in _folders)
         {
             this.Attempt(given, () =>

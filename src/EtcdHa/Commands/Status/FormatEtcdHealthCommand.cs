@@ -58,7 +58,7 @@ public sealed class FormatEtcdHealthCommand : PSCmdlet
     {
         if (Style == EtcdHealthStyle.V2 && Output != EtcdHealthOutput.Simple)
         {
-            WriteWarning($"etcdctl cluster-health has no {Output} output. The Simple format is used instead.");
+            WriteWarning($"The V2 style (etcdctl cluster-health) does not support -Output {Output}. The Simple format is used instead.");
         }
 
         WriteObject(Style == EtcdHealthStyle.V2 ? EtcdctlReport.V2(_rows) : EtcdctlReport.V3(_rows, Output));

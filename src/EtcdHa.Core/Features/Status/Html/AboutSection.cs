@@ -8,7 +8,7 @@ internal static class AboutSection
     public static Markup Write(ClusterReport report) => Section(
         "about",
         "About this report",
-        Note("This report contains no secrets. It shows only the SHA-256 hashes of private keys and other files, and only the names of "
-            + "environment variables. Passwords in arguments are redacted. The initial cluster token is not a secret."),
+        Note("This report contains no secrets. Private keys and other files appear only as SHA-256 hashes. Environment variables appear "
+            + "without their values. Passwords in arguments are redacted. The initial cluster token is not a secret."),
         Note($"The JSON format of this report is described by etcd-report.schema.json, version {report.SchemaVersion}."));
 }

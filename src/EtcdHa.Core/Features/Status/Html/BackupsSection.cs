@@ -26,7 +26,7 @@ internal static class BackupsSection
         : Markup.Join(
         [
             Table("backups", ["Backup file", "Time", "Revision", "Size", "State"], Body(backups.Files.Take(MaxFiles).Select(File))),
-            backups.Files.Count > MaxFiles ? Note($"These are the newest {MaxFiles} of {backups.Files.Count} backups.") : Markup.Empty,
+            backups.Files.Count > MaxFiles ? Note($"Only the newest {MaxFiles} of {backups.Files.Count} backups are shown.") : Markup.Empty,
         ]);
 
     private static Markup Host(ReportBackupHost host) => Row(

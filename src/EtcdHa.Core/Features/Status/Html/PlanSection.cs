@@ -32,7 +32,7 @@ internal static class PlanSection
                 ("Plan", Lines(
                     Text(plan.Summary),
                     Small($"created {ReportText.Moment(plan.CreatedAt)}"),
-                    plan.KeepsQuorum ? Markup.Empty : State(Tone.Bad, "quorum is lost while the plan runs"))),
+                    plan.KeepsQuorum ? Markup.Empty : State(Tone.Bad, "the cluster will lose quorum while the plan runs"))),
                 .. plan.Warnings.Select(w => ("Warning", Text(w))),
                 .. run]),
             steps);

@@ -71,7 +71,7 @@ internal static class SshConfigMatch
         }
 
         return line.Arguments.Count == 0 || (all && others > 0)
-            ? throw new FormatException("Match needs either 'all' alone or at least one other criterion")
+            ? throw new FormatException("a Match line must have at least one criterion, and must not combine 'all' with other criteria")
             : new SshConfigBlock(applies, applies ? undecided : null, place);
     }
 }

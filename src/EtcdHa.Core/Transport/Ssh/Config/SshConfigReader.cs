@@ -151,14 +151,14 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
             string rest = keyword.Name == "ProxyJump" ? line.Rest.Split(JumpEnd)[0] : line.Rest;
             return keyword.IsValid(rest)
                 ? [rest]
-                : throw new FormatException($"the argument '{rest}' of {keyword.Name} must be {keyword.Form}");
+                : throw new FormatException($"the value of {keyword.Name} must be {keyword.Form}, but is '{rest}'");
         }
 
         string? wrong = line.Arguments.FirstOrDefault(argument => !keyword.IsValid(argument));
         return line.Arguments.Count == 0 ? throw new FormatException($"the keyword {keyword.Name} has no argument")
             : line.Arguments.Count > 1 && !keyword.TakesSeveral
                 ? throw new FormatException($"the keyword {keyword.Name} has more than one argument")
-            : wrong is not null ? throw new FormatException($"the argument '{wrong}' of {keyword.Name} must be {keyword.Form}")
+            : wrong is not null ? throw new FormatException($"the value of {keyword.Name} must be {keyword.Form}, but is '{wrong}'")
             : line.Arguments;
     }
 
@@ -178,7 +178,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
                 if (depth + 1 > MaximumDepth || ++_fileCount > MaximumFiles)
                 {
                     throw SshConfig.Invalid(
-                        value, $"Include is nested more than {MaximumDepth} levels deep or reads more than {MaximumFiles} files");
+                        value,
+                        $"the Include directives are nested more than {MaximumDepth} levels deep or read more than {MaximumFiles} files");
                 }
 
                 File(path, depth + 1, block);

@@ -12,7 +12,8 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {
     /// <summary>The reason to report when SSH.NET rejects a signature.</summary>
-    public const string InvalidSignature = "the CA's signature on the certificate, or the host's signature for this connection, is invalid";
+    public const string InvalidSignature =
+        "either the CA's signature on the host certificate or the host's signature in the SSH handshake is invalid";
 
     // OpenSSH's CASignatureAlgorithms, except the hardware token algorithms, which SSH.NET cannot verify.
     private static readonly string[] SignatureAlgorithms =
@@ -53,7 +54,7 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
             : certificate.CriticalOptions is [var option, ..]
                 ? $"the certificate has the critical option '{SshErrors.Sanitize(option)}', which is not allowed in a host certificate"
             : !SignatureAlgorithms.Contains(certificate.SignatureAlgorithm)
-                ? $"the certificate is signed with {SshErrors.Sanitize(certificate.SignatureAlgorithm)}, which is not accepted"
+                ? $"the certificate's signature algorithm, {SshErrors.Sanitize(certificate.SignatureAlgorithm)}, is not allowed"
             : null;
     }
 }

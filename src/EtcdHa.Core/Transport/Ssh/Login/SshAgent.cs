@@ -60,7 +60,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Unavailable(null, FormattableString.Invariant($"the agent did not respond within {time.TotalSeconds} seconds"));
+            throw Unavailable(null, FormattableString.Invariant($"the SSH agent did not respond within {time.TotalSeconds} seconds"));
         }
         catch (FormatException e)
         {
@@ -138,7 +138,7 @@ internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan?
             {
                 if (!PipeExists(pipe))
                 {
-                    throw new FileNotFoundException("the pipe does not exist, so no agent is running");
+                    throw new FileNotFoundException("the named pipe does not exist, so no SSH agent is running");
                 }
             }
 

@@ -42,7 +42,7 @@ internal static class SshAgentMessages
         SshWireReader reader = new(Body(answer, IdentitiesAnswer));
         if (!reader.TryReadUInt32(out uint count) || count > MaximumIdentities)
         {
-            throw new FormatException($"the agent reports more than {MaximumIdentities} keys");
+            throw new FormatException($"the ssh-agent reports more keys than the limit of {MaximumIdentities}");
         }
 
         List<SshAgentIdentity> identities = [];
@@ -50,7 +50,7 @@ internal static class SshAgentMessages
         {
             if (!reader.TryReadString(out ReadOnlySpan<byte> blob) || !reader.TryReadString(out ReadOnlySpan<byte> comment))
             {
-                throw new FormatException("the agent's key list is truncated");
+                throw new FormatException("the list of keys from the ssh-agent is truncated");
             }
 
             if (SshHostKey.FromBlob(blob) is { } key)
@@ -75,7 +75,7 @@ internal static class SshAgentMessages
         SshWireReader reader = new(Body(answer, SignResponse));
         if (!reader.TryReadString(out ReadOnlySpan<byte> signature))
         {
-            throw new FormatException("the agent's signature is truncated");
+            throw new FormatException("the signature from the ssh-agent is truncated");
         }
 
         // Check the signature's algorithm. An ssh-agent that ignores the requested RSA algorithm signs with SHA-1, and the host would count
@@ -83,13 +83,13 @@ internal static class SshAgentMessages
         SshWireReader parts = new(signature);
         return parts.TryReadText(out string name) && name == algorithm
             ? signature.ToArray()
-            : throw new FormatException($"the agent does not sign with {algorithm}");
+            : throw new FormatException($"the ssh-agent did not sign with the requested algorithm, {algorithm}");
     }
 
     private static ReadOnlySpan<byte> Body(ReadOnlySpan<byte> answer, byte type) =>
-        answer.IsEmpty ? throw new FormatException("the agent's response is empty")
+        answer.IsEmpty ? throw new FormatException("the ssh-agent's response is empty")
         : answer[0] == type ? answer[1..]
-        : answer[0] == Failure ? throw new FormatException("the agent refused the request")
+        : answer[0] == Failure ? throw new FormatException("the ssh-agent refused the request")
         : throw new FormatException("the response is not a valid ssh-agent message");
 
     // A key comment is untrusted text, so reduce it to one line without control characters.

@@ -110,7 +110,7 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
             catch (EtcdSshAuthenticationException e) when (path == SshEnvironment.WindowsAgent && e.InnerException is FileNotFoundException)
             {
                 // Do not report a missing ssh-agent as a problem on Windows, where the ssh-agent service is disabled by default.
-                log.Debug($"{target}: no agent is running at {path}");
+                log.Debug($"{target}: no SSH agent is running at {path}");
             }
             catch (EtcdSshAuthenticationException e)
             {
