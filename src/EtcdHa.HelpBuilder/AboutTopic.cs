@@ -123,8 +123,8 @@ internal sealed class AboutTopic
             return underlined.Select(row => string.Concat(row.Zip(widths, (cell, size) => cell.PadRight(size + ColumnGap))).TrimEnd());
         }
 
-        // The table is too wide for the help text, so format it as a list. The first cell of each row becomes a heading, and the row's
-        // other cells are indented below that heading.
+        // Format the Markdown table as a list, because it is too wide for the help text. The first cell of each row becomes a heading, and
+        // the row's other cells are indented below that heading.
         return Separated(rows[1..].Select(row => Wrap(row[0], width).Concat(Indented(Details(row), Indent))));
 
         IEnumerable<string> Details(string[] row) => row.Zip(header).Skip(1).Where(cell => cell.First.Length > 0)
@@ -156,8 +156,8 @@ internal sealed class AboutTopic
         return text.ToString();
     }
 
-    // Converts a Markdown link to plain text, because help in a terminal has no clickable links. The link's target is shown as a URL, or as
-    // a name that the reader can pass to Get-Help or look up.
+    // Converts a Markdown link to plain text, because help in a terminal has no clickable links. A link to a website is shown with its URL.
+    // A link to another documentation page is shown with that page's name, such as a Get-Help topic name.
     private string LinkText(string text, string url)
     {
         string target = url.Contains("://", StringComparison.Ordinal) ? url

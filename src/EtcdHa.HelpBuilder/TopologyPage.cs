@@ -57,8 +57,8 @@ internal static class TopologyPage
             page.Append("\n## ").Append(heading).Append('\n');
             foreach (JsonProperty field in type.GetProperty("properties").EnumerateObject())
             {
-                // Skip a field that has no description in the JSON schema. Such a field is only a reference to a field that is documented
-                // elsewhere.
+                // Document only the fields that have a description in the JSON schema. A field without a description merely refers to
+                // another field, which has its own documentation.
                 if (field.Value.TryGetProperty("description", out JsonElement description))
                 {
                     page.Append("\n### ").Append(field.Name).Append("\n\n");

@@ -19,10 +19,15 @@ internal sealed partial class XmlComments
 
     public XElement? Of(PropertyInfo property) => _members.GetValueOrDefault($"P:{property.DeclaringType!.FullName}.{property.Name}");
 
-    /// <summary>Returns the summary as one paragraph, or an empty string if there is no summary.</summary>
+    /// <summary>
+    /// Returns the <c>summary</c> element of an XML doc comment as one paragraph; an empty string if there is no such element.
+    /// </summary>
     public static string Summary(XElement? member) => Paragraph(member?.Element("summary"));
 
-    /// <summary>Returns a paragraph for each <c>para</c> and list item. An element without these is a single paragraph.</summary>
+    /// <summary>
+    /// Splits an element of an XML doc comment into paragraphs of help text. Each <c>para</c> and each list item becomes one paragraph. An
+    /// element that contains neither becomes a single paragraph.
+    /// </summary>
     public static IReadOnlyList<string> Paragraphs(XElement? element)
     {
         if (element is null)

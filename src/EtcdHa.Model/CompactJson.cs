@@ -12,8 +12,8 @@ namespace EtcdHa;
 /// </summary>
 internal static class CompactJson
 {
-    // Nested records are converted to Newtonsoft's JObject, because ConvertTo-Json does not apply its depth limit inside a JObject. The
-    // JObject type is looked up at run time, because its assembly is part of PowerShell.
+    // The method that converts a nested output object to Newtonsoft's JObject. ConvertTo-Json writes a JObject in full, regardless of
+    // -Depth. The method is looked up at run time, because the Newtonsoft assembly comes with PowerShell.
     private static readonly MethodInfo? ToJObject =
         Type.GetType("Newtonsoft.Json.Linq.JObject, Newtonsoft.Json")?.GetMethod("FromObject", [typeof(object)]);
 
@@ -44,8 +44,8 @@ internal static class CompactJson
         _ => value,
     };
 
-    // Prepares a nested C# record (a property value of another record) for ConvertTo-Json. The nested record's Topology and StagingPath
-    // properties are omitted, because the outer record already has them.
+    // Prepares an output object that is nested in another output object for ConvertTo-Json. The Topology and StagingPath properties of the
+    // inner object are omitted, because the outer object already has them.
     private static object? Nested(object record)
     {
         OrderedDictionary values = Values(

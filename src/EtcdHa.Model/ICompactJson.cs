@@ -10,11 +10,13 @@ namespace EtcdHa;
 /// interface.
 /// </summary>
 /// <remarks>
-/// <para>ConvertTo-Json has no extension point. It reads all public properties by reflection, ignores type data for them, and skips only
-/// those that have Newtonsoft's JsonIgnore. The properties must stay public for pipeline binding and for scripts.</para>
-/// <para>But ConvertTo-Json first tests whether an object is an <see cref="IDictionary"/>. A record passes that test only while
-/// ConvertTo-Json is on the call stack. Every other caller sees a plain record. If a future PowerShell renames its serializer, the
-/// JSON becomes verbose again, and <c>OutputTypeTests</c> fails.</para>
+/// <para>ConvertTo-Json offers no way to customize its output. It writes all public properties, ignores PowerShell type data, and skips
+/// only properties that have Newtonsoft's JsonIgnore attribute. The records' properties must stay public for pipeline binding and for
+/// scripts.</para>
+/// <para>However, ConvertTo-Json writes an <see cref="IDictionary"/> by its entries instead of its properties. This interface therefore
+/// makes a record pretend to be a dictionary, but only while ConvertTo-Json is on the call stack. Every other caller sees a plain record.
+/// If a future PowerShell renames its JSON serializer class, the JSON contains all properties again, and <c>OutputTypeTests</c>
+/// fails.</para>
 /// </remarks>
 internal interface ICompactJson : IDynamicInterfaceCastable
 {
@@ -27,13 +29,13 @@ internal interface ICompactJson : IDynamicInterfaceCastable
     RuntimeTypeHandle IDynamicInterfaceCastable.GetInterfaceImplementation(RuntimeTypeHandle interfaceType)
         => typeof(IJsonDictionary).TypeHandle;
 
-    // Checks whether a type is one of the two interfaces that a record pretends to implement for ConvertTo-Json: IDictionary, or
-    // ICollection (needed for Count). A record must not pretend to implement IEnumerable. PowerShell tests every pipeline object for
-    // IEnumerable, and each test would cost a stack trace.
+    // Checks whether a type is IDictionary or ICollection (needed for Count). A record pretends to implement these two interfaces while
+    // ConvertTo-Json runs. IEnumerable is left out for speed: PowerShell tests every pipeline object for IEnumerable, and each test would
+    // have to capture a stack trace to look for ConvertTo-Json.
     private static bool IsDictionary(RuntimeTypeHandle type)
         => type.Equals(typeof(IDictionary).TypeHandle) || type.Equals(typeof(ICollection).TypeHandle);
 
-    /// <summary>The members of <see cref="IDictionary"/> that ConvertTo-Json calls.</summary>
+    /// <summary>Implements only those methods and properties of <see cref="IDictionary"/> that ConvertTo-Json calls.</summary>
     [DynamicInterfaceCastableImplementation]
     [SuppressMessage("Usage", "CA2256", Justification = "Only ConvertTo-Json uses this interface, and it calls only the members below.")]
     private interface IJsonDictionary : IDictionary

@@ -4,9 +4,10 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa;
 
 /// <summary>
-/// Creates lists for record properties that work well in PowerShell. The lists have a public indexer: a list that the compiler generates
-/// from a collection expression has none, so <c>$topology.Members[0]</c> would silently return the whole list. ToString returns the items,
-/// so Export-Csv writes the items instead of a type name. Lists with equal items are equal, so record equality works.
+/// Creates read-only lists that work well in PowerShell, for use as record properties. These lists differ from compiler-generated lists in
+/// three ways. They have a public indexer; without it, <c>$topology.Members[0]</c> would silently return the whole list. Their ToString
+/// returns the items, so Export-Csv writes the items instead of a type name. Two lists with equal items are equal, so records that contain
+/// them compare by value.
 /// </summary>
 internal static class IndexedList
 {
@@ -14,8 +15,9 @@ internal static class IndexedList
     public static IReadOnlyList<T>? Of<T>(IReadOnlyList<T>? list) => list is null or Items<T> ? list : new Items<T>([.. list]);
 
     /// <summary>
-    /// Returns an empty list of this class's PowerShell-friendly list type. Use it as the default value of a list property. A plain
-    /// <c>[]</c> would not be converted to that type, because a property initializer bypasses the <c>init</c> accessor.
+    /// Returns an empty list that works well in PowerShell. Use this method instead of <c>[]</c> to initialize a list property. The
+    /// property's <c>init</c> accessor converts other lists to the PowerShell-friendly type, but C# does not call that accessor for an
+    /// initializer.
     /// </summary>
     public static IReadOnlyList<T> Empty<T>() => new Items<T>([]);
 

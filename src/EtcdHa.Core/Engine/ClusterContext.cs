@@ -23,17 +23,17 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// The identity and the log of the running cmdlet. The identity is written to the lock and the journal of each host that the cmdlet
-    /// changes.
+    /// Identifies the running cmdlet, and gives access to its log. When the cmdlet changes a host, this identity is written to the host's
+    /// lock and journal.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The context is for an operation that only reads.</exception>
+    /// <exception cref="InvalidOperationException">The operation is read-only, so it has no such identity.</exception>
     public HostRun Run
     {
         get => field ?? throw new InvalidOperationException("This operation is read-only and must not change a host.");
         init;
     }
 
-    /// <summary>SSH access to hosts other than the members' hosts.</summary>
+    /// <summary>Opens SSH connections to hosts that are not the host of an etcd member.</summary>
     public SshAccess Ssh { get => field ?? throw new InvalidOperationException("This operation has no SSH access."); init; }
 
     /// <summary>The <see cref="ClusterGuard"/> that ran the safety checks for this command; null if the checks have not run.</summary>
@@ -49,12 +49,14 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     /// <summary>Returns a copy of this context that reports progress, warnings and failures to the given callbacks.</summary>
     public ClusterContext With(RunEvents events) => this with { Events = events };
 
-    /// <summary>Permits the operation to change hosts from now on. Each host is locked when the operation first changes it.</summary>
+    /// <summary>
+    /// Allows the operation to make changes on the hosts. The operation locks each host before its first change on that host.
+    /// </summary>
     public void BeginChanges() => Hosts.Begin(Run);
 
     /// <summary>
-    /// Creates a quorum guard. The guard tracks how long the cluster has been stable, so an operation must use the same guard for all its
-    /// disruptions.
+    /// Creates a quorum guard. An operation must use one guard for all the members that it stops or restarts, because the guard remembers
+    /// how long the cluster has been stable.
     /// </summary>
     public QuorumGuard NewQuorumGuard() => new(Topology, Hosts, Etcd, Settings, Log, Clock);
 
@@ -84,14 +86,16 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
         => ClusterLock.AcquireReachableAsync(Hosts, members, cancellationToken);
 
     /// <summary>
-    /// Works on hosts in parallel. A failed host is reported to <see cref="RunEvents.HostFailed"/>, and the other hosts continue.
+    /// Runs <paramref name="work"/> for the given members' hosts in parallel. If the work fails on one host, the error is reported to
+    /// <see cref="RunEvents.HostFailed"/>, and the work continues on the other hosts.
     /// </summary>
     public Task ForEachHostAsync(
         IEnumerable<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> work, CancellationToken cancellationToken)
         => ParallelHosts.ForEachHostAsync(members, Settings.ThrottleLimit, Events, work, cancellationToken);
 
-    /// <summary>Works on hosts in parallel, as <see cref="ForEachHostAsync"/> does, and throws afterwards if any host failed.</summary>
-    /// <exception cref="HostsFailedException">A host failed and was reported.</exception>
+    /// <summary>Connects to the given members' hosts, and runs <paramref name="work"/> on them in parallel.</summary>
+    /// <exception cref="HostsFailedException">The work failed on at least one host. Thrown after all hosts have finished and each failure
+    /// has been reported.</exception>
     public async Task OnHostsAsync(
         IEnumerable<EtcdMember> members, Func<EtcdMember, HostSession, CancellationToken, Task> work, CancellationToken cancellationToken)
     {
@@ -113,8 +117,8 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
             (member, failed) => Events.HostFailed(member, new EtcdClusterException(EtcdError.MemberSkipped, member, failed.Name)),
             cancellationToken, areCutOff, step);
 
-    /// <summary>Inspects, in parallel, the hosts of the members that <paramref name="request"/> lists.</summary>
-    /// <returns>The results in the order of the request's members. Failed hosts are omitted.</returns>
+    /// <summary>Inspects the hosts of the members in <paramref name="request"/> in parallel.</summary>
+    /// <returns>One result per host, in the order of the members. A host whose inspection failed has no result.</returns>
     public async Task<IReadOnlyList<T>> ObserveHostsAsync<T>(
         PlanRequest request, Func<HostSession, MemberTarget, CancellationToken, Task<T>> observe, CancellationToken cancellationToken)
     {

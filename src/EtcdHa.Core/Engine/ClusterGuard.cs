@@ -38,8 +38,8 @@ internal sealed class ClusterGuard(
     public ChangeRequest Request => request;
 
     /// <summary>
-    /// The topology that the command should use. It is the operator's topology, plus the cluster ID that was found on the hosts if the
-    /// cluster already exists and the operator's topology has no cluster ID.
+    /// The topology that the command should use. Normally this is the operator's topology, unchanged. If that topology has no cluster ID
+    /// and the cluster already exists, the cluster ID that was found on the hosts is added.
     /// </summary>
     public EtcdTopology Topology
         => topology.ClusterId is null && _facts.IsBootstrapped ? topology with { ClusterId = _facts.ClusterId } : topology;
@@ -132,8 +132,9 @@ internal sealed class ClusterGuard(
             0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
             async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
 
-        // If the command's topology has no cluster ID or initial-cluster-token, take the missing value from the topology in the staging
-        // folder. This happens with Restore-EtcdCluster, whose topology has no token yet because a restore generates a new one.
+        // If the topology that was passed to the command has no cluster ID or no initial-cluster-token, take the missing value from the
+        // topology in the staging folder. For example, the topology of Restore-EtcdCluster has no token yet, because the restore will
+        // generate a new token.
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         EtcdTopology known = topology with
         {
@@ -166,8 +167,9 @@ internal sealed class ClusterGuard(
                       select KeyValuePair.Create((member.Name, name), certificate)).ToDictionary(),
         };
 
-        // Returns the member under whose name the staging folder has this member's certificates. After an interrupted rename of the member,
-        // the newest certificates are stored under the new name.
+        // Returns the member whose name should be used to look up the given member's certificates in the staging folder. Normally this is
+        // the given member itself. If renaming the member was interrupted, the newest certificates are stored under the new name, so the
+        // renamed member is returned.
         EtcdMember StagedAs(EtcdMember member) => request.Operation is ClusterOperation.ChangeMember && request.IsTarget(member)
             && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;

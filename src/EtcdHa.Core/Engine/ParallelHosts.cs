@@ -5,8 +5,11 @@ namespace EtcdHa.Core.Engine;
 /// <summary>Runs an action on several hosts in parallel.</summary>
 internal static class ParallelHosts
 {
-    /// <summary>Runs the same work on every member's host. A failed host is reported, and the other hosts continue.</summary>
-    /// <param name="throttleLimit">The maximum number of hosts at a time; at least 1.</param>
+    /// <summary>
+    /// Calls <paramref name="work"/> for every member's host in parallel. If the call fails for a host, the failure is reported and the
+    /// calls for the other hosts continue.
+    /// </summary>
+    /// <param name="throttleLimit">The maximum number of hosts to process at the same time; at least 1.</param>
     public static Task ForEachHostAsync(
         IEnumerable<EtcdMember> members, int throttleLimit, RunEvents events, Func<EtcdMember, CancellationToken, Task> work,
         CancellationToken cancellationToken)

@@ -29,8 +29,8 @@ internal sealed record Phase(string Id, string Description)
     public IReadOnlyList<EtcdPhaseChange> Pending { get; init; } = [];
 
     /// <summary>
-    /// The action that makes the changes listed in <see cref="Pending"/>. The action does not run if that list is empty. The action must be
-    /// safe to run again after an interruption.
+    /// The callback that makes the planned changes, which are listed in <see cref="Pending"/>. The callback is not called if no changes are
+    /// planned. It must be safe to call again after an interruption.
     /// </summary>
     public PhaseStep? Apply { get; init; }
 
@@ -45,7 +45,7 @@ internal sealed record Phase(string Id, string Description)
     /// </summary>
     public PhaseStep? OnFailure { get; init; }
 
-    /// <summary>Whether the cluster operation can no longer be rolled back once this part of the plan has started.</summary>
+    /// <summary>Whether starting this part of the plan makes it impossible to roll back the cluster operation.</summary>
     public bool IsPointOfNoReturn { get; init; }
 
     /// <summary>
@@ -56,8 +56,8 @@ internal sealed record Phase(string Id, string Description)
     public bool ContinuesWithoutFailedHosts { get; init; }
 
     /// <summary>
-    /// Whether the <see cref="Verify"/> check runs even if the whole plan has no changes. For a plan without changes, the check needs no
-    /// confirmation, takes no lock, and also runs with -WhatIf.
+    /// Whether the <see cref="Verify"/> callback, which checks the result of this part of the plan, runs even if the whole plan has no
+    /// changes. In that case, the callback runs without a confirmation prompt and without locking the hosts, even with -WhatIf.
     /// </summary>
     public bool IsAlwaysVerified { get; init; }
 
@@ -68,8 +68,8 @@ internal sealed record Phase(string Id, string Description)
     public bool IsNeeded => Pending.Count > 0 || Verify is not null;
 
     /// <summary>
-    /// Returns this <see cref="Phase"/> unchanged if the condition is true. If the condition is false, returns a copy that has no changes
-    /// or checks and is therefore left out of the plan.
+    /// Makes this part of the plan conditional. If the condition is true, returns this object. If the condition is false, returns an empty
+    /// copy, which is left out of the plan.
     /// </summary>
     public Phase When(bool condition) => condition ? this : new(Id, Description);
 
@@ -87,7 +87,10 @@ internal static class Change
     public static EtcdPhaseChange[] OnHosts(IEnumerable<string> hosts, params string[] actions)
         => [.. hosts.SelectMany(_ => actions, (host, action) => new EtcdPhaseChange(host, action))];
 
-    /// <summary>Creates the descriptions of planned changes that are made through etcd's API instead of on a host.</summary>
+    /// <summary>
+    /// Creates one plan entry for each given action. Use this method for actions that go through etcd's API and do not belong to a
+    /// particular host.
+    /// </summary>
     public static EtcdPhaseChange[] OnCluster(params string[] actions) => OnHosts(["cluster"], actions);
 
     public static EtcdPhaseChange[] OnWorkstation(params string[] actions) => OnHosts(["workstation"], actions);

@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Engine;
 internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMember> Members, string StagingPath, EtcdPlanSettings Settings)
 {
     /// <summary>
-    /// A pool of pre-generated private keys for the certificates that the plan creates on the workstation. If null, each key is generated
-    /// when it is needed.
+    /// A pool of pre-generated private keys. Executing the plan takes a key from this pool for each new certificate. If the pool is null,
+    /// each key is generated when it is needed.
     /// </summary>
     public KeyPool? Keys { get; init; }
 

@@ -2,11 +2,14 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>The phases that a <see cref="Procedure"/> must run, given the state in which it found the cluster.</summary>
-/// <param name="Summary">What the procedure will do, as one instruction without a period.</param>
+/// <summary>
+/// The plan of a cluster operation (<see cref="Procedure"/>): the steps that the operation must run, given the current state of the
+/// cluster.
+/// </summary>
+/// <param name="Summary">One sentence that tells the user what the operation will do, in the imperative and without a final period.</param>
 internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases)
 {
-    /// <summary>The phases of the plan in the order in which they run. Phases that have nothing to do are left out.</summary>
+    /// <summary>The steps of the plan, in the order in which they run. Steps that have nothing to do are left out.</summary>
     public IReadOnlyList<Phase> Phases { get; } = [.. Phases.Where(phase => phase.IsNeeded)];
 
     /// <summary>Extra text, such as file diffs, that is shown between the plan's summary and its list of changes.</summary>
@@ -19,14 +22,15 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public IReadOnlyList<Failure> LeftOut { get; init; } = [];
 
     /// <summary>
-    /// A custom action that locks the hosts before the plan runs. If null, all reachable member hosts are locked, and the plan runs only if
-    /// a majority of the member hosts is reachable.
+    /// An optional function that locks the hosts before the plan runs. If this property is null, the default locking is used: all reachable
+    /// member hosts are locked, and the plan runs only if a majority of the member hosts is reachable.
     /// </summary>
     public PhaseStep? Lock { get; init; }
 
     /// <summary>
-    /// Whether to delay locking a host and starting its journal until the first change on that host. Set this for a plan that was made
-    /// without inspecting the hosts. Such a plan may turn out to change nothing, and must then leave no trace on the hosts.
+    /// Whether a host is locked, and its journal started, only when the plan first changes that host. Set this property for a plan that was
+    /// made without inspecting the hosts. Such a plan may turn out to change nothing, and in that case no lock or journal should be
+    /// written.
     /// </summary>
     public bool LocksOnDemand { get; init; }
 
@@ -35,19 +39,19 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
 
-    /// <summary>The steps of the plan that run their checks even if the plan has nothing to change.</summary>
+    /// <summary>The verification steps that run even if the plan has nothing to change.</summary>
     public IReadOnlyList<Phase> AlwaysVerified => [.. Phases.Where(phase => phase.IsAlwaysVerified)];
 }
 
 /// <summary>
-/// An operation that changes a cluster. A procedure inspects the cluster and lists the phases to run; <see cref="Runner"/> confirms, locks
-/// and runs them. Each instance is used only once.
+/// An operation that changes a cluster. The operation inspects the cluster and returns a plan. <see cref="Runner"/> then asks the user to
+/// confirm the plan, locks the hosts, and runs the plan. Each instance of this class is used only once.
 /// </summary>
 internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
 {
     /// <summary>
-    /// The topology that the cmdlet returns in its <see cref="EtcdOperation"/>. A phase that changes the cluster's members or settings
-    /// stores the updated topology here.
+    /// The topology that the cmdlet returns in its <see cref="EtcdOperation"/> result. A plan step that changes the cluster's members or
+    /// settings stores the updated topology in this property.
     /// </summary>
     public EtcdTopology Topology { get; protected set; } = context.Topology;
 

@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>The progress report for a procedure's phase that has just ended.</summary>
-/// <param name="Number">The position of the phase in the plan, from 1.</param>
-/// <param name="Count">The number of phases in the plan.</param>
+/// <summary>Reports progress after one numbered step of a plan (an <see cref="EtcdPhase"/>) has ended.</summary>
+/// <param name="Number">The position of the step in the plan, starting at 1.</param>
+/// <param name="Count">The number of steps in the plan.</param>
 internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)
 {
     /// <summary>Returns a progress line such as <c>[5/9] swap-data: Completed (4.2 s)</c>.</summary>
@@ -12,7 +12,9 @@ internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)
         => string.Create(CultureInfo.InvariantCulture, $"[{Number}/{Count}] {Phase} ({Phase.Duration.TotalSeconds:0.0} s)");
 }
 
-/// <summary>Formats the plan and the failure message of a procedure for the operator. Lines end with LF.</summary>
+/// <summary>
+/// Formats the plan of a cluster operation, and the message for a failed operation, as text for the user. Lines end with LF.
+/// </summary>
 internal static class ProcedureText
 {
     private const string Indent = "      ";
@@ -31,7 +33,10 @@ internal static class ProcedureText
         "",
     ]);
 
-    /// <summary>Formats a failure: every error, then what was changed, the state of the cluster, and how to continue.</summary>
+    /// <summary>
+    /// Formats the message for a failed cluster operation. The message lists every error, what was changed, the state of the cluster, and
+    /// how to continue.
+    /// </summary>
     public static string Failure(EtcdOperation operation)
         => string.Join('\n', operation.Errors.Select(error => error.Message).Append(operation.Outcome switch
         {
@@ -49,7 +54,8 @@ internal static class ProcedureText
         }
         catch (EtcdSshException)
         {
-            // This host's SSH settings are invalid, so show its address instead. The error is reported later, when the host is needed.
+            // This host's SSH settings are invalid, so show the member's address instead of its SSH target. The invalid settings are
+            // reported later, when the command needs to connect to the host.
             return $"{member} ({member.Address})";
         }
     }

@@ -11,29 +11,32 @@ internal record RunEvents
     public Action<string> Verbose { get; init; } = _ => { };
     public Action<string> Warning { get; init; } = _ => { };
 
-    /// <summary>Reports the current activity for a member, or for all members if the member is null.</summary>
+    /// <summary>A callback that receives progress text for one member. A null member means that the text applies to all members.</summary>
     public Action<EtcdMember?, string> Progress { get; init; } = (_, _) => { };
 
-    /// <summary>Reports that a member's host failed. The other hosts continue.</summary>
+    /// <summary>
+    /// A callback that receives the error when the work on one member's host fails. The work on the other hosts continues.
+    /// </summary>
     public Action<EtcdMember, Exception> HostFailed { get; init; } = (_, _) => { };
 
     /// <summary>
-    /// Reports the failure of a check that concerns the whole cluster instead of one host. By default, this callback throws the error.
-    /// <see cref="Runner"/> replaces it with a callback that records the error without throwing.
+    /// A callback that receives the error when a cluster-wide check fails. The default callback throws the error. <see cref="Runner"/> sets
+    /// a callback that only records the error.
     /// </summary>
     public Action<Exception> Failed { get; init; } = ExceptionDispatchInfo.Throw;
 
     /// <summary>
-    /// Reports an error and lets the operation continue. Use this callback for errors that a retry of the operation would not fix.
+    /// A callback that reports an error without stopping the cluster operation. Use it for errors that running the operation again would
+    /// not fix.
     /// </summary>
     public Action<Exception> Incomplete { get; init; } = ExceptionDispatchInfo.Throw;
 
-    /// <summary>Adds an object to <see cref="EtcdOperation.Details"/>, which the cmdlet returns.</summary>
+    /// <summary>A callback that adds a result object to the cmdlet's output, in <see cref="EtcdOperation.Details"/>.</summary>
     public Action<object> Detail { get; init; } = _ => { };
 
     /// <summary>
-    /// Asks the operator to confirm a change to hosts on which etcd is running. The argument describes the change. Only cmdlets that do not
-    /// ask the operator to confirm their whole plan use this callback.
+    /// A callback that asks the operator to confirm a change to hosts on which etcd is running. Its argument describes the change. A cmdlet
+    /// does not use this callback if the operator confirms the cmdlet's whole plan in advance.
     /// </summary>
     public Func<string, Task<bool>> ConfirmDisruption { get; init; } = _ => Task.FromResult(true);
 

@@ -15,9 +15,9 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
 
     private RunIdentity Identity => hostRun.Identity;
 
-    /// <summary>Locks the staging folder, then the hosts, and records in the journal that the command has started.</summary>
-    /// <param name="isRequired">Whether the staging folder is required. If false and the folder is missing or not writable, the command
-    /// continues without the folder's lock and journal.</param>
+    /// <summary>Locks the staging folder and then the hosts. Afterwards, records in the journal that the command has started.</summary>
+    /// <param name="isRequired">Whether the command needs the staging folder. If false, a missing or read-only staging folder is not an
+    /// error. The command then runs without locking that folder and without writing a journal there.</param>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>, <c>HostLocked</c>: nothing was changed.</exception>
     public async Task BeginAsync(string stagingPath, bool isRequired, PhaseStep lockHosts, CancellationToken cancellationToken)
     {
@@ -59,7 +59,8 @@ internal sealed class RunJournal(HostRun hostRun, TimeProvider clock) : IDisposa
         }
     }
 
-    /// <param name="number">The position of the phase in the plan, from 1.</param>
+    /// <summary>Records in the staging folder's journal that one part of the plan is starting.</summary>
+    /// <param name="number">The position of that part in the plan. The first part has the number 1.</param>
     public void PhaseStarting(int number, Phase phase)
         => _journal?.Add(Line("step") with { Number = number, Host = "cluster", Action = phase.ToString() });
 

@@ -8,7 +8,7 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
     private readonly ConcurrentDictionary<int, (DateTimeOffset At, long Stamp)> _started = new();
     private readonly ConcurrentDictionary<int, EtcdPlanStepResult> _results = new();
 
-    /// <summary>The plan's steps, in the order of their numbers.</summary>
+    /// <summary>The plan's steps, sorted by step number.</summary>
     public IReadOnlyList<EtcdPlanStep> Steps { get; init; } = run.Plan.Steps;
 
     /// <summary>The steps of the plan that have no result yet.</summary>
@@ -35,7 +35,10 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
 
     public void AlreadyDone(EtcdPlanStep step) => End(ResultOf(step, EtcdPlanStepOutcome.AlreadyDone, step.After.Sha256));
 
-    /// <summary>Records a result for plan steps that did not complete: Failed if the step was started, otherwise Skipped.</summary>
+    /// <summary>
+    /// Records the result of plan steps that did not complete. A step that was started gets the result Failed. A step that was never
+    /// started gets the result Skipped.
+    /// </summary>
     public void Abort(IEnumerable<EtcdPlanStep> steps, string reason, Exception? error = null)
         => steps.ToList().ForEach(step => End(AbortedResult(step, reason, error)));
 

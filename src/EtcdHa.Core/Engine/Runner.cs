@@ -4,14 +4,15 @@ using System.Globalization;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Runs a cluster operation (a <see cref="Procedure"/>). The runner creates a plan, checks the preconditions, asks the user to confirm, and
-/// takes the locks. It then repeats the planning and the checks, and applies and verifies the parts of the plan in order. The runner stops
-/// at the first part that fails. Running a failed command again resumes the operation, because every plan starts from the cluster's current
-/// state.
+/// Runs a cluster operation (a <see cref="Procedure"/>). The runner creates a plan, checks the preconditions, and asks the user to confirm.
+/// It then locks the staging folder and the hosts, and repeats the planning and the checks. Finally, it applies and verifies each part of
+/// the plan in order, and stops at the first failure. Running a failed command again resumes the operation, because every plan starts from
+/// the cluster's current state.
 /// </summary>
 internal sealed class Runner
 {
-    // Limits the status query after a failure, so that unresponsive members do not delay the error message for long.
+    // After an operation fails, EtcdHa queries the cluster's status to include it in the error message. This timeout keeps unresponsive
+    // members from delaying that message for long.
     private static readonly TimeSpan StateTimeout = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentQueue<Failure> _failures = [];
@@ -90,7 +91,8 @@ internal sealed class Runner
             return AddLeftOut(shown) ? EtcdRunOutcome.Refused : null;
         }
 
-        // Assume failure until the procedure completes, so that the hosts' journals record any early exit as a failure.
+        // Mark the command as failed now, and clear the mark only when the operation completes. If the command exits early, the journals on
+        // the hosts then record a failure.
         _context.Run.HasFailed = true;
         using var journal = new RunJournal(_context.Run, _context.Clock);
         if (!await TryAsync(token => LockAsync(procedure, shown, journal, token), cancellationToken))
@@ -208,8 +210,8 @@ internal sealed class Runner
         }
     }
 
-    // Runs one check or action of a procedure, and records any error. Returns false if an error must stop the procedure. This method throws
-    // only after Ctrl+C.
+    // Runs one check or action of a cluster operation. Errors are recorded instead of thrown, except for a cancellation with Ctrl+C.
+    // Returns false if the operation must stop because of an error.
     private async Task<bool> TryAsync(PhaseStep? step, CancellationToken cancellationToken)
     {
         int before = _stopping;
@@ -219,7 +221,8 @@ internal sealed class Runner
         }
         catch (HostsFailedException) when (!_failures.IsEmpty)
         {
-            // Record that the operation must stop, but report no further error. The error of each failed host has already been reported.
+            // One or more hosts failed, and their errors have already been reported. Mark the operation as having to stop, without adding
+            // another error.
             Interlocked.Increment(ref _stopping);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)

@@ -8,7 +8,8 @@ namespace EtcdHa.Core.Engine;
 internal sealed record SshAccess(ISshConnector Connector, SshTargetResolver Targets)
 {
     /// <summary>
-    /// Creates a probe that queries members directly and falls back to SSH. If the topology sets throughSsh, the probe starts with SSH.
+    /// Creates the object that checks the members' health. It connects to each member directly, and uses an SSH tunnel if the direct
+    /// connection fails. If the topology sets throughSsh, it uses the SSH tunnel from the start.
     /// </summary>
     public HealthProbe ProbeFor(EtcdTopology topology)
         => new(new EtcdHealthClient(), Connector, Targets, directFirst: !topology.ThroughSsh);

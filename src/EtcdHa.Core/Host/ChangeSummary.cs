@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Host;
 
-/// <summary>Summarizes the results of several steps as one status.</summary>
+/// <summary>Combines the results of several installation steps on a host into one status, such as Created or Unchanged.</summary>
 internal static class ChangeSummary
 {
     /// <summary>

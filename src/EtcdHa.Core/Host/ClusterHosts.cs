@@ -26,7 +26,8 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     public string NameOf(EtcdMember member) => resolve(member).ToString();
 
     /// <summary>
-    /// Allows the running cmdlet to change the hosts from now on. Each host is locked when the cmdlet first changes that host.
+    /// Permits the running cmdlet to make changes on the hosts. This method locks no host: each host is locked against other cmdlets when
+    /// the running cmdlet first changes it.
     /// </summary>
     public void Begin(HostRun run)
     {
@@ -59,9 +60,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>
-    /// Queries a host for the safety checks that precede a command, and returns null if the query fails. The query's error is saved, and
-    /// the next call to <see cref="OpenAsync"/> for that host throws it without connecting. This avoids a second timeout or a second failed
-    /// login.
+    /// Runs the host query that a cmdlet's initial safety checks need. If the query fails, this method saves the error and returns null.
+    /// The next call to <see cref="OpenAsync"/> for that host throws the saved error instead of connecting again, which avoids a second
+    /// timeout or a second failed login.
     /// </summary>
     public async Task<T?> InspectAsync<T>(EtcdMember member, HostQuery<T> query, CancellationToken cancellationToken)
         where T : class

@@ -9,7 +9,8 @@ namespace EtcdHa.Core.Host;
 internal static class ClusterLock
 {
     /// <summary>
-    /// Acquires the locks, which are held until the connections close. If one lock fails, the others are released immediately.
+    /// Locks the hosts of the given members, so that no other EtcdHa command can change them. Each host stays locked until its SSH
+    /// connection closes. If a host cannot be locked, the hosts that are already locked are unlocked immediately.
     /// </summary>
     /// <exception cref="EtcdLockException"><c>HostLocked</c>: another command has locked a host. The error identifies that
     /// command.</exception>
@@ -58,7 +59,9 @@ internal static class ClusterLock
         return there.Length;
     }
 
-    /// <summary>Releases the locks of the hosts that are still reachable.</summary>
+    /// <summary>
+    /// Unlocks the hosts of the given members, so that other EtcdHa commands can change them. Unreachable hosts are skipped.
+    /// </summary>
     public static Task ReleaseAsync(ClusterHosts hosts, IEnumerable<EtcdMember> members)
         => Task.WhenAll(members.Select(hosts.ReleaseLockAsync));
 }

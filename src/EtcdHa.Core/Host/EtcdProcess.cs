@@ -6,12 +6,14 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// An etcd process that runs as root or as the owner of the member's data. Other users' processes named etcd are ignored.
+/// An etcd process on a host. Only processes that run as root or as the owner of the member's data directory are considered; a process
+/// named etcd that belongs to any other user is ignored.
 /// </summary>
 /// <param name="StartedAt">The start time in clock ticks since boot. Together with the process ID it identifies the process
 /// uniquely.</param>
 /// <param name="Container">The container runtime's ID of the process's container; empty if unknown.</param>
-/// <param name="HoldsData">Whether the process has the database in the topology's data directory open, under any container path.</param>
+/// <param name="HoldsData">Whether the process has opened the database file in the topology's data directory, regardless of where that
+/// directory is mounted in the container.</param>
 /// <param name="Ports">The TCP ports that the process listens on.</param>
 internal sealed record EtcdProcess(
     int Id, long StartedAt, string Container, bool HoldsData, IReadOnlyList<int> Ports, IReadOnlyList<string> Arguments,
@@ -21,8 +23,9 @@ internal sealed record EtcdProcess(
     private const char PartSeparator = '\x1e';
 
     /// <summary>
-    /// Shell functions for files. <c>config_of FILE</c> prints those settings of an etcd configuration file that are safe to send from the
-    /// host. <c>same_file A B</c> uses <c>-ef</c>, which POSIX added only in 2024 but dash, bash and BusyBox have always supported.
+    /// Defines two shell functions. <c>config_of FILE</c> prints selected settings of an etcd configuration file, and omits all other
+    /// settings because they may be secret. <c>same_file A B</c> tests whether two paths refer to the same file. It uses the test operator
+    /// <c>-ef</c>, which POSIX added only in 2024 but dash, bash and BusyBox have always supported.
     /// </summary>
     public const string FileFunctions = """
         # shellcheck disable=SC3013
@@ -38,9 +41,9 @@ internal sealed record EtcdProcess(
 
         """;
 
-    // The shell code that lists the etcd processes on a host. It avoids pgrep and ss, which a minimal host may lack. For speed, it starts
-    // as few programs as possible. A process that exits during the scan is skipped. From an etcd configuration file, it prints only the
-    // settings that identify the member, and the database quota.
+    // The shell code that lists the etcd processes on a host. The code avoids pgrep and ss, which a minimal host may lack. For speed, it
+    // starts as few programs as possible. A process that exits during the scan is skipped. If a process uses an etcd configuration file,
+    // the code also prints a few settings from that file, such as the member's identity and the database quota.
     private static string Function
         => PosixShell.Newline + HostProcesses.UidFunction + FileFunctions + ShellScript.Load("etcd-processes.sh");
 
@@ -48,8 +51,8 @@ internal sealed record EtcdProcess(
     public bool HoldsOtherData { get; init; }
 
     /// <summary>
-    /// A host query that waits up to two seconds for any etcd process to appear on the host. The query does not report whether a process
-    /// appeared.
+    /// A script that waits up to two seconds for any etcd process to appear on the host. The script only waits; it does not report whether
+    /// a process appeared.
     /// </summary>
     public static HostQuery WaitForAny { get; } = new(PosixShell.Uptime + """
         uptime

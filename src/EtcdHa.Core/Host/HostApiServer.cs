@@ -59,7 +59,8 @@ internal sealed record HostApiServer(
     }
 }
 
-/// <param name="StartedAt">The start time in clock ticks since boot. Together with the process ID it identifies the process
-/// uniquely.</param>
-/// <param name="Servers">The etcd endpoints that the process was started with.</param>
+/// <summary>A running API server process on a control plane host.</summary>
+/// <param name="StartedAt">When the process started, in clock ticks since the host booted. The process ID and this time together identify
+/// the process uniquely.</param>
+/// <param name="Servers">The etcd endpoints on the process's command line.</param>
 internal sealed record ApiServerProcess(int Id, long StartedAt, IReadOnlyList<string> Servers);

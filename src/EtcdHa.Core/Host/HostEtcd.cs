@@ -29,7 +29,10 @@ internal sealed record HostEtcd(
     /// <summary>The query for the manifest that Stop-EtcdMember moved aside. The result is null if the member is not stopped.</summary>
     public static HostQuery<string?> StoppedQuery { get; } = new(ManifestScript, answer => Text(answer, "stopped"));
 
-    /// <summary>The manifest that Stop-EtcdMember moved aside for Start-EtcdMember; null if the member is not stopped.</summary>
+    /// <summary>
+    /// The text of the manifest that Stop-EtcdMember moved out of the static pod folder; null if the member is not stopped.
+    /// Start-EtcdMember moves this manifest back.
+    /// </summary>
     public string? Stopped { get; init; }
 
     /// <summary>The member ID and cluster ID in the data directory; null if there is no data or the IDs cannot be read.</summary>
@@ -46,7 +49,9 @@ internal sealed record HostEtcd(
     /// <summary>A file system that should hold the member's data but is not mounted; null if there is no such file system.</summary>
     public MissingMount? MissingMount { get; init; }
 
-    /// <summary>The kubeconfig of a kubelet that belongs to a Kubernetes cluster; null when the kubelet has none.</summary>
+    /// <summary>
+    /// The kubeconfig with which the host's kubelet connects to a Kubernetes cluster; null if the kubelet has no kubeconfig.
+    /// </summary>
     public string? Kubeconfig { get; init; }
 
     /// <summary>

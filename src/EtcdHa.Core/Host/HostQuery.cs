@@ -15,7 +15,9 @@ internal record HostQuery(string Script)
     /// <summary>When several query scripts run on a host in one batch, this line is printed before the output of each script.</summary>
     public const string Part = "part|";
 
-    /// <summary>The paths and systemd units to inspect on the host. The results are in <see cref="HostAnswer.State"/>.</summary>
+    /// <summary>
+    /// The paths and systemd units that this query inspects on the host. Their states are returned in <see cref="HostAnswer.State"/>.
+    /// </summary>
     public IReadOnlyList<HostStep> Steps { get; init; } = [];
 
     /// <summary>The queries that this query depends on. Their results are needed to parse the result of this query.</summary>
@@ -41,8 +43,8 @@ internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(S
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Returns a copy of this host response, merged with an earlier response from the same host. The copy gets the earlier response's
-    /// states of paths and systemd units, and its output of the given scripts.
+    /// Returns a copy of this response from a host, with data added from an earlier response of the same host (<paramref name="known"/>).
+    /// The added data is the state of the paths and systemd units that were inspected earlier, and the earlier output of the given scripts.
     /// </summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
     {

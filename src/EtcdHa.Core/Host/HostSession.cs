@@ -32,7 +32,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     private HostLock Lock => _lock
         ?? throw new InvalidOperationException($"{HostName}: a read-only session tried to change the host.");
 
-    /// <param name="run">The cmdlet execution that may change the host; null for a read-only session.</param>
+    /// <summary>Connects to a host over SSH, and returns a session for querying or changing that host.</summary>
+    /// <param name="run">The running cmdlet that may change the host through the session; null for a read-only session.</param>
     /// <exception cref="EtcdSshException">The host is unreachable, its host key is rejected, or the login fails.</exception>
     /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>, <c>SudoPasswordInvalid</c>: thrown before connecting.</exception>
     public static async Task<HostSession> OpenAsync(
@@ -52,8 +53,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     }
 
     /// <summary>
-    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this session. A second call for the same cmdlet does
-    /// nothing, so a host lock that the cmdlet already holds is kept.
+    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this SSH session. Calling this method again for the same
+    /// cmdlet does nothing. If the cmdlet has already locked the host, it therefore keeps that lock.
     /// </summary>
     public void Begin(HostRun run)
     {
@@ -75,8 +76,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
 
     /// <summary>Runs several queries on the host in one SSH round trip.</summary>
     /// <param name="mayFail">Whether the remaining queries still run after one query has failed.</param>
-    /// <param name="known">An earlier response from the host that is still valid. Query results in this response are reused. If the
-    /// response has the results of all queries, the host is not contacted.</param>
+    /// <param name="known">An earlier response from the host that is still valid. A query is not run again if this response already
+    /// contains its result. If the response contains all the results, the host is not contacted.</param>
     /// <exception cref="EtcdSudoException">The queries need root, and sudo refused.</exception>
     /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
     public async Task<HostAnswer> QueryAsync(
@@ -133,13 +134,13 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     public Task AcquireLockAsync(CancellationToken cancellationToken)
         => RepeatAsync((_, _) => Lock.AcquireAsync(cancellationToken), cancellationToken);
 
-    /// <summary>Releases the lock, if it is held and the host is reachable.</summary>
+    /// <summary>Releases this session's lock on the host. Does nothing if the session holds no lock or the host is unreachable.</summary>
     public Task ReleaseLockAsync() => _lock?.ReleaseAsync() ?? Task.CompletedTask;
 
     /// <summary>
-    /// Cleans up after an earlier EtcdHa command that was interrupted on this host: writes a warning and removes that command's temporary
-    /// files. Does nothing unless this session's most recent query found such a command. Call this method if the current command has
-    /// nothing to change on the host.
+    /// Warns that an earlier EtcdHa command was interrupted on this host, and removes that command's temporary files. Does nothing if the
+    /// latest inspection of the host found no interrupted command. Call this method if the current command has nothing to change on the
+    /// host.
     /// </summary>
     public Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
         => _lock is not null && _openRun is { Length: > 0 }
@@ -186,8 +187,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         _lock?.RecordChangeCounter(answer);
         _openRun = answer.Value("open");
 
-        // Keep each script's output so that later queries can reuse it, but only if the output is certainly complete. The output counts as
-        // complete if mayFail is false and the host's response has exactly one section for each script.
+        // Cache the output of each query script, so that later queries can reuse it. Cache nothing if an output might be incomplete. That
+        // is the case if scripts were allowed to fail (mayFail), or if the host did not return exactly one output section per script.
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
         return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {

@@ -58,8 +58,8 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
     public HostAnswer? CachedAnswer { get; init; }
 
     /// <summary>
-    /// Runs the host queries of an installation step. If a <see cref="Hook"/> is set, the hook's queries are sent in the same SSH round
-    /// trip, and the host's response is also passed to the hook.
+    /// Runs the read-only queries that an installation step needs on a host. A <see cref="Hook"/> can request queries of its own. Those are
+    /// sent in the same SSH round trip, and the hook also receives the host's response.
     /// </summary>
     public async Task<HostAnswer> ObserveAsync(HostSession session, IEnumerable<HostQuery> queries, CancellationToken cancellationToken)
     {

@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Safety checks that keep a cmdlet from working on a host that belongs to another cluster. The checks run when the cmdlet uses its SSH
-/// sessions to the hosts, and again after the cmdlet has locked the hosts.
+/// Safety checks that keep a cmdlet from working on a host that belongs to another etcd cluster. The checks run before the cmdlet works on
+/// a host over SSH. They run again after the cmdlet has locked the hosts.
 /// </summary>
 internal interface IHostGuard
 {

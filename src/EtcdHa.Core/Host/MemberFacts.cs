@@ -8,9 +8,9 @@ namespace EtcdHa.Core.Host;
 internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostEtcd Etcd, IReadOnlyDictionary<string, string> Texts)
 {
     // Defines a shell function that prints a text file of up to 64 KiB; EtcdHa writes no larger file. The function skips symbolic links,
-    // because a link could point to a private key, which EtcdHa would then display and save. The SSH user could still replace a file in
-    // their home directory with a link just after the function has tested it. The function therefore reads such files as that user, not as
-    // root.
+    // because a link could point to a private key, which EtcdHa would then display and save. Files in the SSH user's home directory are
+    // read as that user, not as root. The reason is that the user could replace such a file with a link after the function has checked for
+    // links.
     private const string TextFunction = """
         text() {
             case $1 in '~/'*) p=$home/${1#'~/'} as=as_user ;; *) p=$1 as= ;; esac
@@ -34,7 +34,10 @@ internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostE
         return new MemberFacts(target, answer, answer.Of(etcd), answer.Of(text));
     }
 
-    /// <summary>Returns a query for the contents of files, by path. Missing files and files over 64 KiB are omitted.</summary>
+    /// <summary>
+    /// Returns a query that reads the given text files from a host. The query's result maps each path to the file's content. Missing files
+    /// and files over 64 KiB are omitted.
+    /// </summary>
     public static HostQuery<IReadOnlyDictionary<string, string>> TextsOf(IReadOnlyList<string> paths)
         => new(TextFunction + string.Concat(paths.Select(path => $"text {PosixShell.Quote(path)}\n")), answer =>
         {

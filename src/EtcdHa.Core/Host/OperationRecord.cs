@@ -12,18 +12,21 @@ internal enum OperationKind
 }
 
 /// <summary>
-/// Marks a multi-step operation as unfinished by writing a file on each host, so that every workstation can detect an interrupted
-/// operation. The file contains the command that finishes the operation. Restores use <see cref="RestoreRecord"/> instead.
+/// Writes a marker file on each host while a multi-step operation is unfinished, so that every workstation can detect an interrupted
+/// operation. The marker file contains the command that finishes the operation. Restores use <see cref="RestoreRecord"/> instead.
 /// </summary>
 /// <remarks>
-/// If a host is unreachable when the operation finishes, its file is not deleted. A file is therefore trusted only if the state of the
-/// cluster confirms that the operation is unfinished.
+/// A marker file can be out of date, because it stays on a host that is unreachable when the operation finishes. EtcdHa therefore trusts a
+/// marker file only if the cluster's state also shows that the operation is unfinished.
 /// </remarks>
 internal static class OperationRecord
 {
     public const string Folder = "/var/lib/etcdha/unfinished";
 
-    /// <summary>The query for a host's unfinished operations, each with the command that finishes it.</summary>
+    /// <summary>
+    /// A query that lists the operations that are marked as unfinished on a host. For each operation, the result has the command that the
+    /// user must run to finish it.
+    /// </summary>
     public static HostQuery<IReadOnlyDictionary<OperationKind, string>> Query { get; } = new(
         $$"""
         for kind in {{string.Join(' ', Enum.GetNames<OperationKind>())}}; do
@@ -33,8 +36,8 @@ internal static class OperationRecord
         answer => answer.Rows("unfinished", 2).ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => RemoteText.Sanitize(row[1])));
 
     /// <summary>
-    /// Returns the commands that would finish an interrupted operation of the given kind, as recorded on the members' hosts. Skips
-    /// unreachable hosts.
+    /// Searches the members' hosts for an unfinished operation of the given kind. Each host that has one supplies the command that finishes
+    /// the operation. Returns those commands. Unreachable hosts are skipped.
     /// </summary>
     public static async Task<IReadOnlyList<string>> FindAsync(
         ClusterHosts hosts, IEnumerable<EtcdMember> members, OperationKind kind, CancellationToken cancellationToken)
@@ -44,7 +47,9 @@ internal static class OperationRecord
         return [.. found.Select(records => records?.GetValueOrDefault(kind)).OfType<string>()];
     }
 
-    /// <summary>Records on every connected host that the operation has started. The caller must hold the hosts' locks.</summary>
+    /// <summary>
+    /// Writes a file that marks an operation as unfinished on every connected host. The caller must hold the hosts' locks.
+    /// </summary>
     public static Task BeginAsync(ClusterHosts hosts, OperationKind kind, string finishCommand, CancellationToken cancellationToken)
         => hosts.ChangeConnectedAsync(
             "record the start of the operation",

@@ -44,6 +44,8 @@ internal sealed class Poll(TimeProvider clock, TimeSpan timeout, TimeSpan interv
     /// <summary>Waits for one polling interval without checking the timeout. The caller must check <see cref="IsExpired"/>.</summary>
     public Task PauseAsync(CancellationToken cancellationToken) => PauseAsync(interval, cancellationToken);
 
-    /// <summary>Pauses for a given time instead of the polling interval.</summary>
+    /// <summary>
+    /// Waits for the time in <paramref name="pause"/>. Use this overload to wait longer or shorter than one polling interval.
+    /// </summary>
     public Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken) => Task.Delay(pause, clock, cancellationToken);
 }

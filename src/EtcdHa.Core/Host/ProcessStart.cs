@@ -12,8 +12,8 @@ internal static class ProcessStart
     public const string ApiServer = "kube-apiserver";
     public const string Etcd = "etcd";
 
-    // A shell function that prints the start times of a program's processes, rounded up in the same way as in the StatScript class.
-    // Processes in another network namespace are skipped, because they belong to unrelated pods.
+    // A shell function that prints the start time of each process of a program, rounded up to a whole second. Processes outside the host's
+    // network namespace are skipped, because they belong to unrelated pods.
     private const string Function = """
         started() {
             boot=$(sed -n 's/^btime //p' /proc/stat)
@@ -33,7 +33,9 @@ internal static class ProcessStart
     public static HostQuery<bool> IsRunning(string program)
         => new($"{Function}started {program}", answer => answer.Values("started").Length > 0);
 
-    /// <summary>Returns a query for whether any process of a program started before a file was last modified.</summary>
+    /// <summary>
+    /// Returns a query that checks whether the given file was modified after a running process of the given program started.
+    /// </summary>
     public static HostQuery<bool> IsBeforeChangeOf(string program, string path) => new(
         $"{Function}started {program}",
         answer => answer.Values("started").Any(s => long.Parse(s, CultureInfo.InvariantCulture) < answer.State.Paths[path].ModifiedAt))

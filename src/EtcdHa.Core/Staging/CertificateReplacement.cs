@@ -6,7 +6,7 @@ internal enum CertificateReplacement
     /// <summary>Replaces no certificate. An invalid certificate causes an error that lists all problems.</summary>
     None,
 
-    /// <summary>Keeps valid certificates, and reissues invalid certificates with new keys.</summary>
+    /// <summary>Reissues only the member's invalid certificates, with new private keys. Valid certificates are kept.</summary>
     Invalid,
 
     /// <summary>Reissues all of the member's certificates with new keys, even if they are valid.</summary>

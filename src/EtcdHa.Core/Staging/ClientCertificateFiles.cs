@@ -31,9 +31,9 @@ internal static class ClientCertificateFiles
 
     /// <summary>
     /// Reads the CA certificate, client certificate and key for connecting to etcd. Each path that is null defaults to the corresponding
-    /// file in the staging folder. If the staging folder has the CA key but not the healthcheck client's key, the method issues a temporary
-    /// client certificate instead. The method never does so for the API server's client certificate, because the caller wants to test that
-    /// exact certificate.
+    /// file in the staging folder. If the private key of the healthcheck-client certificate is missing from the staging folder, a temporary
+    /// client certificate is issued with the CA key, if available. The API server's client certificate is never replaced by a temporary
+    /// certificate, because the caller wants to test that exact certificate.
     /// </summary>
     /// <param name="caPath">The CA certificate; null for the CA in the staging folder.</param>
     /// <param name="certificatePath">The client certificate; null for the member's staged certificate.</param>
@@ -59,7 +59,10 @@ internal static class ClientCertificateFiles
             staging.Ca, staging.Files.ReadText(staging.CaCertificatePath) ?? "",
             KubeadmCertificates.LeafOf(topology, member, name));
 
-    /// <summary>Issues a temporary client certificate from the given CA and profile. Returns null if the CA key is missing.</summary>
+    /// <summary>
+    /// Issues a temporary etcd client certificate that is signed by the given CA and has the certificate settings in
+    /// <paramref name="profile"/>. Returns null if the CA's private key is missing.
+    /// </summary>
     /// <param name="trustPem">The CA certificates that the client trusts.</param>
     public static EtcdClientCredentials? CreateTemporary(StagedCa ca, string trustPem, CertificateProfile profile)
     {

@@ -24,8 +24,9 @@ internal static class FileRetry
         }
         catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows() && File.Exists(target))
         {
-            // The rename failed, so fall back to File.Replace, which works even while a reader has the target open with FileShare.Delete.
-            // Pass a backup file name to File.Replace, because without one a failure could lose the target's old content.
+            // Windows refused to rename over the target file, so fall back to File.Replace. File.Replace works even while a reader has the
+            // target open with FileShare.Delete. Give it a backup file name, because a failed File.Replace without a backup could lose the
+            // target file's old content.
             string old = source + ".old.tmp";
             File.Replace(source, target, old, ignoreMetadataErrors: true);
             TryDelete(old);
@@ -74,8 +75,11 @@ internal static class FileRetry
         }
     }
 
-    /// <summary>Windows reports an open file as ERROR_ACCESS_DENIED, ERROR_SHARING_VIOLATION, ERROR_LOCK_VIOLATION, ERROR_DIR_NOT_EMPTY
-    /// or one of the three errors of ReplaceFile.</summary>
+    /// <summary>
+    /// Checks whether an exception on Windows indicates that another process has the file open. Windows reports this as
+    /// ERROR_ACCESS_DENIED, ERROR_SHARING_VIOLATION, ERROR_LOCK_VIOLATION or ERROR_DIR_NOT_EMPTY. The ReplaceFile API also uses the error
+    /// codes 1175 to 1177.
+    /// </summary>
     internal static bool IsInUseOnWindows(Exception e)
         => e is UnauthorizedAccessException || (e is IOException && (e.HResult & 0xFFFF) is 5 or 32 or 33 or 145 or 1175 or 1176 or 1177);
 

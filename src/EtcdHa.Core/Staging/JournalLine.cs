@@ -17,7 +17,7 @@ internal sealed record JournalLine
 
     public required string RunId { get; init; }
 
-    /// <summary>The time of the event in UTC, from the workstation's clock.</summary>
+    /// <summary>The time of the event that this journal line records, in UTC, from the workstation's clock.</summary>
     public required DateTimeOffset At { get; init; }
 
     public string? Owner { get; init; }

@@ -4,8 +4,9 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Generates private keys in memory while a command waits for the hosts or the operator, because an RSA key takes seconds. Each key is
-/// handed out once. Unused keys are disposed of with the pool.
+/// A pool of private keys that are generated in the background, because generating an RSA key takes seconds. The pool fills while a command
+/// waits for the hosts or for user input. Each key is kept in memory and handed out only once. Disposing of the pool also disposes of the
+/// unused keys.
 /// </summary>
 internal sealed class KeyPool : IDisposable
 {
@@ -19,14 +20,18 @@ internal sealed class KeyPool : IDisposable
         _algorithm = algorithm;
         _keys = new(Enumerable.Range(0, count).Select(_ => new Lazy<PrivateKey>(() => PrivateKey.Generate(algorithm))));
 
-        // Generate the keys one after another on a dedicated thread, so that the thread pool stays free for the SSH connections.
+        // Generate the private keys one after another on a dedicated thread, so that key generation does not occupy the thread pool that
+        // the SSH connections need.
         Lazy<PrivateKey>[] all = [.. _keys];
         _making = Task.Factory.StartNew(
             () => Array.ForEach(all, key => _ = _isClosed ? null : key.Value),
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>Returns a key that the caller then owns. Generates a key if the pool has none of that algorithm.</summary>
+    /// <summary>
+    /// Takes a private key from the pool, or generates a key if the pool has none for the given algorithm. The caller must dispose of the
+    /// key.
+    /// </summary>
     public PrivateKey Take(EtcdKeyAlgorithm algorithm)
         => algorithm == _algorithm && _keys.TryDequeue(out Lazy<PrivateKey>? key) ? key.Value : PrivateKey.Generate(algorithm);
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Staging;
 
-/// <summary>File names that are valid on every operating system.</summary>
+/// <summary>Adjusts file names so that they are valid on every operating system.</summary>
 internal static partial class PortableName
 {
     /// <summary>Puts an underscore before a name that Windows reserves for a device, such as <c>aux</c> or <c>con.example.com</c>. This

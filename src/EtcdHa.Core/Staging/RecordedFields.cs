@@ -14,8 +14,9 @@ internal static class RecordedFields
         => RecordedSettings.Apply(StagedTopology.Resolve(FromFile(topology, stagingPath), stagingPath), stagingPath);
 
     /// <summary>
-    /// Returns the in-memory topology, updated with three values from its topology file: the cluster ID, the initial-cluster-token and the
-    /// host of the CA key. Nothing is updated if the file now describes a different cluster.
+    /// Rereads the file that a topology was loaded from, and returns the topology with three values updated from that file. The values are
+    /// the cluster ID, the initial-cluster-token and caKeyHost. If the file now describes a different cluster, the topology is returned
+    /// unchanged.
     /// </summary>
     public static EtcdTopology FromFile(EtcdTopology topology, string stagingPath)
     {
@@ -29,8 +30,8 @@ internal static class RecordedFields
             CaKeyHost = StagedTopology.WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
         };
 
-        // Keep the in-memory cluster ID if the topology file or the staging folder confirms it. If only the staging folder confirms it, the
-        // topology file is outdated, because an earlier cmdlet could not write that file.
+        // Keep the cluster ID of the in-memory topology if the topology file or the staging folder has the same ID. A match with the
+        // staging folder alone is enough, because an earlier cmdlet may have been unable to write the ID to the topology file.
         if (file.ClusterId == topology.ClusterId
             || (topology.ClusterId is not null && TopologyStore.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId is { } id
                 && id == topology.ClusterId))

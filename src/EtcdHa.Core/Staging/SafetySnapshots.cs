@@ -8,12 +8,12 @@ namespace EtcdHa.Core.Staging;
 internal sealed partial class SafetySnapshots(StagingFolder folder)
 {
     /// <summary>
-    /// The number of safety snapshots to keep in the staging folder. The number must be greater than 1. Otherwise, retrying a failed
-    /// upgrade would delete the snapshot that was taken before the first attempt.
+    /// EtcdHa saves an etcd snapshot in the staging folder before a risky change. This is how many of those snapshots are kept. If only one
+    /// were kept, retrying a failed upgrade would delete the snapshot from before the first attempt.
     /// </summary>
     public const int Kept = 3;
 
-    /// <summary>Returns the complete snapshots, newest first.</summary>
+    /// <summary>Returns the paths of the fully downloaded etcd snapshots in the staging folder, newest first.</summary>
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
 
     /// <summary>Makes sure that git ignores the staging folder, and returns the path for a new snapshot in that folder.</summary>
@@ -30,7 +30,7 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     public IReadOnlyList<string> Prune(string verified)
         => [.. List().Where(path => Path.GetFileName(path) != Path.GetFileName(verified)).Skip(Kept - 1).SelectMany(folder.Files.Delete)];
 
-    /// <summary>Deletes all snapshots, including interrupted downloads.</summary>
+    /// <summary>Deletes all etcd snapshots from the staging folder, including partly downloaded ones.</summary>
     /// <returns>The deleted files.</returns>
     public IReadOnlyList<string> Remove() => [.. Files().SelectMany(folder.Files.Delete)];
 

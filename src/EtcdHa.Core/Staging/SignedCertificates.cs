@@ -13,15 +13,16 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary>
-    /// Imports the certificates. Each certificate is matched by public key to a request of any member. CA certificates, which signers often
-    /// add to the file, are skipped. The whole file is checked before anything is written.
+    /// Imports the signed certificates from the file into the staging folder. Each certificate is assigned to the certificate signing
+    /// request that has the same public key. CA certificates in the file are skipped. The whole file is checked before anything is written.
     /// </summary>
     /// <param name="members">The members whose certificates are imported. Certificates of other members are skipped.</param>
     /// <param name="force">Whether to replace an existing valid certificate. An invalid certificate is always replaced.</param>
-    /// <exception cref="EtcdCertificateException"><c>CertificateFileUnreadable</c>, <c>CertificateFileInvalid</c>;
-    /// <c>CertificateRequestNotFound</c>: no request has the certificate's key; <c>CertificateRejected</c>: the certificate is signed by
-    /// another CA, has other SANs or key usages, or has expired; <c>CertificateAlreadyExists</c>; <c>CaNotFound</c>, or the
-    /// staged CA is invalid.</exception>
+    /// <exception cref="EtcdCertificateException"><c>CertificateFileUnreadable</c> or <c>CertificateFileInvalid</c>: the file cannot be
+    /// read or parsed. <c>CertificateRequestNotFound</c>: no signing request has the certificate's public key. <c>CertificateRejected</c>:
+    /// the certificate is signed by the wrong CA, has the wrong SANs or key usages, or has expired. <c>CertificateAlreadyExists</c>: a
+    /// valid certificate exists and <paramref name="force"/> is false. <c>CaNotFound</c>: the staging folder has no CA. Also thrown if the
+    /// staging folder's CA is invalid.</exception>
     public IReadOnlyList<EtcdMemberCertificate> Import(IReadOnlyCollection<EtcdMember> members, bool force)
     {
         string ca = folder.Ca.ReadPair(now).CertificatePem;

@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Staging;
 /// errors: <c>CertificateNotCa</c>, <c>CertificateKeyMismatch</c>, <c>CertificateKeyUnreadable</c>, <c>CertificateExpired</c>,
 /// <c>CertificateNotYetValid</c>, <c>CertificateUnreadable</c>, <c>KeyAlgorithmUnsupported</c>, <c>CaCertificateMissing</c>.
 /// </summary>
-/// <param name="name">The name of the CA's files, without extension. Only a CA rotation (<see cref="StagedRotation"/>) overrides the
-/// default.</param>
+/// <param name="name">The file name of the CA certificate and key, without extension. Only a CA rotation (<see cref="StagedRotation"/>)
+/// passes a name other than the default.</param>
 internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertificates.CaName)
 {
     private readonly StagingFiles _files = folder.Files;
@@ -23,10 +23,11 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
 
     /// <summary>
     /// Returns the CA in the staging folder, and creates the CA first if there is none. An existing CA is accepted even if its key
-    /// algorithm differs from the topology's, because a CA can sign keys of another algorithm. If the call is canceled, no further file is
-    /// written.
+    /// algorithm differs from the topology's, because a CA can sign keys of another algorithm. No files are written after the call is
+    /// canceled.
     /// </summary>
-    /// <param name="rules">The kubeadm certificate rules for a new CA; null for the rules of the topology's Kubernetes version.</param>
+    /// <param name="rules">The Kubernetes-version-specific rules by which kubeadm would create the CA; null to use the rules for the
+    /// topology's Kubernetes version.</param>
     public async Task<EtcdCertificateAuthority> EnsureAsync(
         EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken, KubeadmCertificateRules? rules = null)
     {
@@ -60,15 +61,16 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     public EtcdCertificateAuthority? Find(DateTimeOffset now) => folder.HasCertificates ? Read(now) : null;
 
     /// <summary>
-    /// Imports an existing CA. Copies every certificate in the file and ignores all other content. The key is written in the format that
-    /// kubeadm uses.
+    /// Imports an existing CA into the staging folder. All certificates in the certificate file are copied, and any other content of that
+    /// file is ignored. The CA's private key is written in the format that kubeadm uses.
     /// </summary>
-    /// <param name="certificatePath">A PEM file. In a bundle, the CA is the certificate that matches the key, or the first certificate if
-    /// no key is given. The other certificates are also trusted.</param>
+    /// <param name="certificatePath">The path of the CA certificate file, in PEM format. If the file has several certificates, the CA is
+    /// the one that matches the private key, or the first one if no key is given. The other certificates are also trusted.</param>
     /// <param name="keyPath">An unencrypted RSA or ECDSA key in PEM format; null to keep the key out of the staging folder.</param>
-    /// <param name="force">Whether to replace a different CA. If no new key is given, the old CA key is deleted.</param>
-    /// <exception cref="EtcdCertificateException">The file is not a valid CA; <c>CertificateFileUnreadable</c>;
-    /// <c>CaAlreadyExists</c>: the staging folder has a different CA.</exception>
+    /// <param name="force">Whether to replace a different CA that is already in the staging folder. If no new key is given, the old CA key
+    /// is deleted.</param>
+    /// <exception cref="EtcdCertificateException">The certificate file is not a valid CA, or cannot be read
+    /// (<c>CertificateFileUnreadable</c>), or the staging folder has a different CA (<c>CaAlreadyExists</c>).</exception>
     public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force)
     {
         string text = Encoding.UTF8.GetString(ReadImportFile(certificatePath));

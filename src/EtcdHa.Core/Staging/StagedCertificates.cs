@@ -33,18 +33,19 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     /// <summary>
     /// Reissues the named certificates with new keys, even if they are valid. Also issues missing certificates, and keeps all others.
     /// </summary>
-    /// <param name="names">kubeadm's base names of the certificates.</param>
+    /// <param name="names">The certificates to reissue. Each name is a kubeadm file name without its extension, such as
+    /// <c>etcd/server</c>.</param>
     /// <exception cref="EtcdCertificateException">See <see cref="EnsureAsync"/>.</exception>
     public Task<EtcdCertificateSet> RenewAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Lists the missing certificates that <see cref="EnsureAsync"/> would issue, without writing anything. This method throws the same
-    /// errors as <see cref="EnsureAsync"/>. However, it accepts a certificate whose private key is no longer in the staging folder, because
-    /// the member's host still has that key.
+    /// Lists the member's certificates that are missing from the staging folder, without writing anything. The existing certificates are
+    /// validated as in <see cref="EnsureAsync"/>, with one exception. A private key that is missing from the staging folder is not an
+    /// error, because the member's host still has that key.
     /// </summary>
-    /// <returns>The certificates' base names, such as <c>etcd/server</c>, in kubeadm's order. <see cref="KubeadmCertificates.CaName"/>
-    /// comes first if the member has no copy of the CA certificate.</returns>
+    /// <returns>The names of the missing certificates, such as <c>etcd/server</c>, in the order in which kubeadm creates them. If the
+    /// member's copy of the CA certificate is missing, the list starts with <see cref="KubeadmCertificates.CaName"/>.</returns>
     public IReadOnlyList<string> Missing()
     {
         if (!folder.HasCertificates)
@@ -251,7 +252,10 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     {
         public bool IsValid => Pem is not null && Findings.Count == 0;
 
-        /// <summary>Whether an interrupted cmdlet left a usable key that has no certificate yet.</summary>
+        /// <summary>
+        /// Whether the staging folder has a usable private key but no certificate for that key. This happens if a cmdlet is interrupted
+        /// after it has written the key.
+        /// </summary>
         public bool AwaitsCertificate => Pem is null && HasKey && Findings.Count == 0;
     }
 }

@@ -74,7 +74,9 @@ internal static class StagedMember
             };
     }
 
-    /// <summary>Reads the named files that are copied to the certificates directory of a member's host.</summary>
+    /// <summary>
+    /// Reads the given certificate and key files of a member from the staging folder, so that they can be copied to the member's host.
+    /// </summary>
     /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>.</exception>
     internal static IReadOnlyList<StagedFile> ReadFiles(StagingFolder folder, EtcdMember member, IEnumerable<string> names)
     {
@@ -89,7 +91,8 @@ internal static class StagedMember
     }
 
     /// <summary>
-    /// Whether a member's host gets the CA key: the topology names the member as the CA key host, and the CA is not external.
+    /// Whether the CA's private key is copied to a member's host. The key is copied if the topology's CaKeyHost names that member and the
+    /// CA is not an external CA.
     /// </summary>
     public static bool GetsCaKey(string stagingPath, EtcdTopology topology, EtcdMember member)
         => topology.HoldsCaKey(member) && !new StagingFolder(stagingPath).HasExternalCa(member);

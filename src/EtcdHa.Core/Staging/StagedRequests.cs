@@ -24,8 +24,11 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     public Task<IReadOnlyList<EtcdCertificateRequest>> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(replacement, KubeadmCertificates.LeafNames, cancellationToken), cancellationToken);
 
-    /// <summary>Creates new keys and requests for the named certificates, even if they are valid, and deletes those certificates.</summary>
-    /// <param name="names">kubeadm's base names of the certificates.</param>
+    /// <summary>
+    /// Creates a new private key and a new certificate signing request for each named certificate, and deletes the existing certificate.
+    /// This happens even if the existing files are valid.
+    /// </summary>
+    /// <param name="names">The names that kubeadm uses for the certificates, such as <c>etcd/peer</c>.</param>
     public Task<IReadOnlyList<EtcdCertificateRequest>> RenewAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
@@ -78,8 +81,8 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             _files.Delete(certificatePath);
         }
 
-        // Allow an existing key file to be overwritten if the certificate signing request uses the key from that same file. Overwriting
-        // then only converts the key to kubeadm's format, so no key is lost.
+        // An existing private key file may be overwritten if it already holds the key that is about to be written. Overwriting then only
+        // converts the file to kubeadm's format, so no key is lost.
         bool keyKept = folder.ReadPublicKey(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);

@@ -4,9 +4,10 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// The state of a CA rotation in the staging folder. During the rotation, both CAs have their own files, <c>pki/etcd/old-ca.{crt,key}</c>
-/// and <c>new-ca.{crt,key}</c>, so every phase can be repeated or rolled back from any workstation that has the folder. As usual,
-/// <c>ca.key</c> is the signing key and <c>ca.crt</c> lists the trusted CAs, with the signing CA first.
+/// Manages the files of a CA rotation in the staging folder. During the rotation, the old CA is stored in <c>pki/etcd/old-ca.{crt,key}</c>
+/// and the new CA in <c>pki/etcd/new-ca.{crt,key}</c>. With these files, any workstation that has the staging folder can resume or roll
+/// back the rotation. <c>ca.key</c> holds the key of the CA that currently signs certificates. <c>ca.crt</c> lists all trusted CAs,
+/// starting with the signing CA.
 /// </summary>
 /// <param name="isRollback">Whether the rotation goes back from the new CA to the old CA.</param>
 internal sealed class StagedRotation(StagingFolder folder, bool isRollback = false)
@@ -22,13 +23,13 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     private readonly StagingFiles _files = folder.Files;
     private readonly (string Coming, string Leaving) _names = isRollback ? (Old, New) : (New, Old);
 
-    /// <summary>The file names of the old CA and the new CA, without extensions.</summary>
+    /// <summary>The names, without extensions, of the files in which a CA rotation stores the old CA and the new CA.</summary>
     public static IReadOnlyList<string> Names { get; } = [Old, New];
 
     /// <summary>The CA that remains after the CA rotation: the new CA, or the old CA in a rollback.</summary>
     public StagedCa Target => new(folder, _names.Coming);
 
-    /// <summary>The CA that the rotation removes.</summary>
+    /// <summary>The CA that a CA rotation removes from the cluster: the old CA, or the new CA in a rollback.</summary>
     public StagedCa Outgoing => new(folder, _names.Leaving);
 
     public string TargetPem => Certificate(_names.Coming);
@@ -55,13 +56,14 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>
-    /// Whether a CA rotation has replaced the old CA, but the old CA's files have not been deleted from the staging folder yet.
-    /// </summary>
+    /// <summary>Whether a CA rotation has finished, but the files of the replaced CA are still in the staging folder.</summary>
     public bool IsCleanupPending => CurrentPhase is null && CertificateDocument.TryRead(Certificate(Old), out _) is { } old
         && CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.Sha256 != old.Sha256;
 
-    /// <summary>Whether the old CA key is in the staging folder. False if the key is stored elsewhere or lost.</summary>
+    /// <summary>
+    /// Whether the staging folder has the private key of the old CA, which the CA rotation replaces. False if the key is stored elsewhere
+    /// or lost.
+    /// </summary>
     public bool HasOldKey => _files.Exists(folder.CaPath(Old, ".key"));
 
     /// <summary>
@@ -71,7 +73,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
 
     /// <summary>
-    /// Throws if the key of the CA that remains after the rotation is missing, because the rotation could not sign certificates.
+    /// Throws if the staging folder lacks the private key of the new CA (the old CA in a rollback). The CA rotation needs that key to sign
+    /// the members' certificates.
     /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>.</exception>
     public void RequireKey(EtcdTopology topology)
@@ -85,14 +88,18 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         }
     }
 
-    /// <summary>Creates the new CA and saves a copy of the current CA, which may have expired. The new CA is not trusted yet.</summary>
-    /// <exception cref="EtcdCertificateException">The staging folder has no CA that can be replaced without an outage.</exception>
+    /// <summary>
+    /// Starts a CA rotation in the staging folder: creates the new CA and saves a copy of the current CA. The current CA may have expired.
+    /// This method does not add the new CA to the list of trusted CAs.
+    /// </summary>
+    /// <exception cref="EtcdCertificateException">The staging folder has no usable current CA, so a rotation without an outage is
+    /// impossible.</exception>
     public async Task BeginAsync(EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken)
     {
         DateTimeOffset? end = CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.NotAfter;
         StagedCa.Pair current = folder.Ca.ReadPair(end < now ? end.Value : now);
 
-        // Delete the files of any earlier CA rotation that was interrupted during its setup. Those files were never used.
+        // An earlier CA rotation may have been interrupted while it created its CA files. Those files were never used, so delete them.
         DeleteFiles();
         Copy(folder.CaKeyPath, folder.CaPath(Old, ".key"));
         _files.WriteText(
@@ -147,8 +154,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// <summary>Ends the CA rotation by deleting its files from the staging folder, including the private key of the replaced CA.</summary>
     public void DeleteFiles()
     {
-        // Delete new-ca.crt first, because a CA rotation counts as in progress only while that file exists. Delete old-ca.crt last, because
-        // a leftover old-ca.crt tells the next command that this cleanup was interrupted.
+        // The order of deletion matters if this cleanup is interrupted. Delete new-ca.crt first, because a CA rotation counts as in
+        // progress while that file exists. Delete old-ca.crt last, because the next command detects an unfinished cleanup by that file.
         string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + Dropped, Old + ".crt"];
         foreach (string file in inOrder)
         {
@@ -158,8 +165,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
 
     private string Certificate(string name) => _files.ReadText(folder.CaPath(name, ".crt")) ?? "";
 
-    // An operator can supply a missing CA key by saving it as ca.key. This method finds out whether that key belongs to the old CA or the
-    // new CA, and copies it to old-ca.key or new-ca.key if that file is missing.
+    // During a CA rotation, an operator can supply a missing CA private key by saving it as ca.key in the staging folder. This method
+    // checks whether ca.key matches the old CA or the new CA. It then copies the key to old-ca.key or new-ca.key, unless that file exists.
     private void AdoptCaKey()
     {
         if (folder.ReadPublicKey(folder.CaKeyPath) is not { } key)

@@ -32,8 +32,8 @@ internal static class StagedTopology
                     EtcdError.StagingClusterIdMismatch, stagingPath, staged.ClusterId, topology.ClusterId, refresh);
         }
 
-        // When the initial-cluster-token comes from the staging folder, take the cluster ID from there too, because the ID is computed from
-        // the token.
+        // If the initial-cluster-token is taken from the staging folder, take the cluster ID from the staging folder too. The two values
+        // must match, because the cluster ID is computed from the token.
         string? clusterId = staged.ClusterId ?? (IsTokenPending(topology) ? topology.ClusterId : null);
         return topology.IsTokenGenerated && staged.InitialClusterToken is { } token
             ? topology with { InitialClusterToken = token, ClusterId = clusterId }
@@ -106,8 +106,8 @@ internal static class StagedTopology
         return folder.Files.ReadText(folder.TopologyPath) is { } text ? TopologyFile.Read(text, folder.TopologyPath) : null;
     }
 
-    // Returns the topology as YAML for the staging folder. Once the topology has an initial-cluster-token, the YAML does not record whether
-    // the token was generated or specified by the user. Two topologies that differ only in that respect produce the same YAML.
+    // Returns the topology as YAML for the staging folder. If the topology has an initial-cluster-token, the YAML is the same whether
+    // EtcdHa generated the token or the user specified it.
     internal static string Text(EtcdTopology topology) => TopologyFile.Write(topology with { IsTokenGenerated = IsTokenPending(topology) });
 
     // Whether the topology's initial-cluster-token is still to be generated.

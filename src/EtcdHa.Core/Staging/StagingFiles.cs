@@ -243,7 +243,7 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         }
     }
 
-    // Buffering is disabled, because a buffer would keep a copy of a private key in memory.
+    // Opens the file without buffering, because a buffer could keep a copy of a private key in memory.
     private static FileStream Open(
         string path, FileMode how, FileAccess access, FileShare share, UnixFileMode mode, FileOptions options = FileOptions.None)
     {
@@ -274,7 +274,8 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         CreatePrivateFolder(folder);
     }
 
-    // Checks that every existing path component, from the root folder down to the given folder, is a real folder and not a link or a file.
+    // Checks that no component of a folder's path is a symbolic link or a file. The check starts at this object's root folder, and ignores
+    // components that do not exist yet.
     private void CheckFolders(string last)
     {
         string folder = root;

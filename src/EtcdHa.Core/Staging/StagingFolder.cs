@@ -37,7 +37,10 @@ internal sealed class StagingFolder
         Files = new StagingFiles(Path, isIgnoredByGit: true);
     }
 
-    /// <summary>The pool of pre-generated private keys for <see cref="NewKey"/>; null to generate keys on demand.</summary>
+    /// <summary>
+    /// A pool of private keys that were generated in advance. <see cref="NewKey"/> takes its keys from this pool. If null, each key is
+    /// generated when it is needed.
+    /// </summary>
     public KeyPool? Keys { get; init; }
 
     public string Path { get; }
@@ -57,8 +60,8 @@ internal sealed class StagingFolder
         .Where(name => name.StartsWith(RetiredCa, StringComparison.Ordinal)).Distinct();
 
     /// <summary>
-    /// Whether an etcd downgrade is in progress. The staging folder records the downgrade, because the cluster does not report which etcd
-    /// version the members ran before.
+    /// Whether an etcd downgrade is in progress, according to a marker file in the staging folder. The file is needed because the cluster
+    /// does not report which etcd version its members ran before the downgrade.
     /// </summary>
     public bool IsDowngrading
     {
@@ -79,15 +82,15 @@ internal sealed class StagingFolder
     private string DowngradePath => Join(Path, "downgrade.txt");
 
     /// <summary>
-    /// Whether the folder holds the CA or any member's certificate or key. A newly created CA would not match these files.
+    /// Whether the staging folder already contains a certificate or a private key, either of the CA or of a member. If so, a newly created
+    /// CA would not match the existing files.
     /// </summary>
     public bool HasCertificates => File.Exists(CaCertificatePath) || File.Exists(CaKeyPath)
         || Files.Folders(Path).Any(folder => CertificateFileNames().Any(name => File.Exists(Join(folder, name))));
 
     /// <summary>
-    /// Checks whether a path is the staging folder's own copy of the topology. The file name topology.yaml is not enough to decide, because
-    /// the operator's own topology file may have that name. The result is therefore true only if the folder also contains the CA
-    /// certificate or a member's kubeadm configuration.
+    /// Checks whether a path is the staging folder's own copy of the topology. An operator's own file may also be named topology.yaml, so
+    /// the name alone does not decide. The file's folder must also contain the CA certificate or a member's kubeadm configuration.
     /// </summary>
     public bool IsTopology(string path, EtcdTopology topology) => path == TopologyPath
         && (File.Exists(CaCertificatePath) || topology.Members.Any(m => File.Exists(KubeadmConfigPath(m))));
@@ -97,7 +100,7 @@ internal sealed class StagingFolder
 
     public StagedRequests Requests(EtcdTopology topology, EtcdMember member) => new(this, topology, member);
 
-    /// <summary>Returns the path of a CA file.</summary>
+    /// <summary>Returns the path of a CA's certificate file or key file in the staging folder.</summary>
     public string CaPath(string name, string extension) => Join(Path, $"{CertificatesName}/{name}{extension}");
 
     public string KubeadmConfigPath(EtcdMember member) => Join(MemberFolder(member), KubeadmConfigName);
@@ -108,8 +111,9 @@ internal sealed class StagingFolder
 
     public string CertificatesFolder(EtcdMember member) => Join(MemberFolder(member), CertificatesName);
 
-    /// <summary>Returns the path of a member's certificate.</summary>
-    /// <param name="name">kubeadm's base name; <see cref="KubeadmCertificates.CaName"/> is the member's copy of the CA.</param>
+    /// <summary>Returns the path of a member's certificate in the staging folder.</summary>
+    /// <param name="name">The certificate's name, such as <c>etcd/server</c>. Pass <see cref="KubeadmCertificates.CaName"/> to get the
+    /// member's copy of the CA certificate.</param>
     public string CertificatePath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".crt");
 
     public string KeyPath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".key");
@@ -117,21 +121,25 @@ internal sealed class StagingFolder
     public string RequestPath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".csr");
 
     /// <summary>
-    /// Returns the staged path of a file that is copied to a member's host. The CA key is stored only once, in the top-level pki folder.
+    /// Returns where the staging folder stores a certificate or key that is copied to a member's host. These files are in the member's
+    /// subfolder, except for the CA key, which is in the staging folder's top-level pki folder.
     /// </summary>
     /// <param name="name">The file's path relative to the certificates directory.</param>
     public string HostFilePath(EtcdMember member, string name)
         => name == KubeadmCertificates.CaKeyFile ? CaKeyPath : Join(CertificatesFolder(member), name);
 
     /// <summary>
-    /// Writes a member's kubeadm configuration. Keeps an existing file that differs only in <c>initial-cluster-state</c>.
+    /// Writes a member's kubeadm configuration to the staging folder. An existing file is left unchanged if it differs from the new content
+    /// only in etcd's <c>initial-cluster-state</c> argument.
     /// </summary>
     public EtcdChange WriteKubeadmConfig(EtcdMember member, string content) => Files.WriteText(
         KubeadmConfigPath(member), ReadKubeadmConfig(member) is { } old && InitialClusterState.AreEquivalent(content, old) ? old : content);
 
     public string? ReadKubeadmConfig(EtcdMember member) => Files.ReadText(KubeadmConfigPath(member));
 
-    /// <summary>Returns the base names of a member's missing certificates, in kubeadm's order.</summary>
+    /// <summary>
+    /// Returns the names, such as <c>etcd/server</c>, of a member's certificates that are missing from the staging folder.
+    /// </summary>
     public IReadOnlyList<string> MissingCertificates(EtcdMember member)
         => [.. KubeadmCertificates.LeafNames.Where(name => !Files.Exists(CertificatePath(member, name)))];
 
@@ -144,15 +152,16 @@ internal sealed class StagingFolder
         && KubeadmCertificates.LeafNames.Any(name => Files.Exists(RequestPath(member, name)));
 
     /// <summary>
-    /// Whether a member has all its certificates but none of its keys, as after <c>Remove-EtcdStaging</c>. The keys are then on the
-    /// member's host.
+    /// Checks whether the staging folder has all certificates of a member but none of the member's private keys. This is the case after
+    /// <c>Remove-EtcdStaging</c> has deleted the keys. The keys then exist only on the member's host.
     /// </summary>
     public bool KeysWereRemoved(EtcdMember member) => KubeadmCertificates.LeafNames.All(
         name => Files.Exists(CertificatePath(member, name)) && !Files.Exists(KeyPath(member, name)));
 
     /// <summary>
-    /// Reads a private key file. Returns the private key, and passes the public key in <paramref name="publicHalf"/>. Both are null if the
-    /// file does not exist. If the file exists but cannot be parsed, only the return value is null.
+    /// Reads a private key file and returns the private key. <paramref name="publicHalf"/> receives the matching public key. If the file
+    /// does not exist, both keys are null. If the file cannot be parsed, the private key is null, but <paramref name="publicHalf"/> is
+    /// still set.
     /// </summary>
     public PrivateKey? ReadKey(string path, out CertificateKey? publicHalf) => ParseKey(Files.Read(path), out publicHalf);
 
@@ -230,8 +239,9 @@ internal sealed class StagingFolder
     /// <summary>Deletes the files of a member that was renamed or removed. The caller holds the folder's lock.</summary>
     public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), [], []);
 
-    // Throws if the staging path points to the real /etc/kubernetes directory of a machine, because cleaning up that directory would delete
-    // live files. Such a directory has no topology.yaml, and has a manifests folder or leaf certificate keys in its top-level pki folder.
+    // Throws if the staging folder is actually a machine's real /etc/kubernetes directory, because cleaning up that directory would delete
+    // live files. The directory is recognized by two signs. First, it has no topology.yaml. Second, it has a manifests folder, or its pki
+    // folder contains the private key of a leaf certificate.
     private void RefuseHostsFolder()
     {
         bool hasHostsFiles = Directory.Exists(Join(Path, "manifests"))

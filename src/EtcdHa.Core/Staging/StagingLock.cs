@@ -35,15 +35,16 @@ internal sealed class StagingLock : IDisposable
         throw new EtcdLockException(EtcdError.StagingLocked, stagingPath, who) { Subject = stagingPath, Holder = holder };
     }
 
-    /// <returns>The lock; null when another process holds it.</returns>
+    /// <summary>Tries to lock a staging folder, without waiting.</summary>
+    /// <returns>The acquired lock; null if another process has locked the folder.</returns>
     /// <exception cref="EtcdStagingException">The lock file cannot be created or opened.</exception>
     public static StagingLock? TryTake(string stagingPath)
     {
         try
         {
-            // FileOptions.DeleteOnClose is safe for this lock file, because two .NET behaviors prevent a process from holding the lock of a
-            // deleted file. On close, .NET deletes the file before it releases the lock. On open, .NET opens the file again if another
-            // process deleted the file just before the lock was acquired.
+            // Deleting a lock file is normally risky, because another process could end up holding the lock of the deleted file.
+            // FileOptions.DeleteOnClose is safe, for two reasons. When closing, .NET deletes the file before it releases the lock. When
+            // opening, .NET retries if the file was deleted just before the lock was acquired.
             string path = Path.Combine(stagingPath, FileName);
             return new StagingLock(new StagingFiles(stagingPath).Open(path, FileShare.None, FileOptions.DeleteOnClose));
         }

@@ -12,7 +12,8 @@ internal static class TopologyStore
     /// <c>TopologyFileUnreadable</c>: the file cannot be read.</exception>
     public static EtcdTopology Load(string path) => At(path, TopologyFile.Read(WorkstationFile.Read(path), path));
 
-    // Returns the topology with its file path set, and with relative paths resolved against that file's folder.
+    // Records in the topology the path of the topology file. Also converts the relative paths in the topology to absolute paths, starting
+    // from the topology file's folder.
     private static EtcdTopology At(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path) ?? "";
@@ -20,9 +21,8 @@ internal static class TopologyStore
     }
 
     // Returns the YAML for a topology file that will be saved at the given path. The topology can refer to other files, such as SSH keys.
-    // If such a file is in the same git repository as the topology file, its path is written as a relative path with forward slashes. The
-    // topology file then works in any checkout on any operating system. Outside a git repository, this applies to files under the topology
-    // file's folder.
+    // Files in the same git repository as the topology file get relative paths with forward slashes, so that the topology file works in any
+    // checkout on any operating system. If the topology file is not in a git repository, only files under its folder get relative paths.
     private static string TextAt(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path)!;
@@ -51,8 +51,8 @@ internal static class TopologyStore
     {
         IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files?.Select(map).ToArray();
 
-        // Converts the ssh-agent setting only if it is a socket path. As in ssh_config, "none", "SSH_AUTH_SOCK" and environment variable
-        // references such as $NAME are not paths, so they stay unchanged.
+        // Applies the path conversion to the SSH agent setting, but only if the setting is a socket path. The values "none",
+        // "SSH_AUTH_SOCK" and "$NAME" have a special meaning in ssh_config and are not paths, so they stay unchanged.
         string? MapAgent(string? agent)
             => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : map(agent);
         T MapOptions<T>(T ssh)
@@ -94,8 +94,8 @@ internal static class TopologyStore
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
         EtcdTopology desired = change(old);
 
-        // First try to update the topology file by editing only the values that changed. If that is not possible, try again and also
-        // rewrite unchanged values that the user wrote in a different YAML notation than EtcdHa would.
+        // Make up to two attempts to edit the topology file. The first attempt rewrites only the values that changed. The second attempt
+        // also rewrites unchanged values whose YAML notation in the file differs from EtcdHa's notation.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "the file's YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
@@ -165,8 +165,8 @@ internal static class TopologyStore
         }
     }
 
-    // Prepares a topology for export to a file. If the topology already has an initial-cluster-token, IsTokenGenerated is cleared. The file
-    // then treats the token as a fixed value, even if EtcdHa generated it.
+    // Prepares a topology for export to a file. If EtcdHa has already generated the initial-cluster-token, the exported topology no longer
+    // marks the token as generated. The file therefore stores the token as if the user had chosen it.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

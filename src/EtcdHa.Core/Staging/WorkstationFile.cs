@@ -8,7 +8,8 @@ namespace EtcdHa.Core.Staging;
 /// </summary>
 internal static class WorkstationFile
 {
-    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>.</exception>
+    /// <summary>Returns the text of a file on the workstation.</summary>
+    /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the file does not exist or cannot be read.</exception>
     public static string Read(string path) => Find(path) ?? throw Unreadable(new FileNotFoundException("the file does not exist"), path);
 
     /// <summary>Writes a file atomically, unless the file already has the same content.</summary>

@@ -3,8 +3,8 @@ using System.Text;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// The append-only journal of a staging folder, in JSON Lines format. The start of each step is flushed to disk before the step runs. The
-/// journal holds no secrets.
+/// The append-only journal in a staging folder, in JSON Lines format. Before a cmdlet runs a step, an entry for that step is flushed to
+/// disk. The journal holds no secrets.
 /// </summary>
 internal sealed class WorkstationJournal : IDisposable
 {
@@ -41,8 +41,8 @@ internal sealed class WorkstationJournal : IDisposable
         EtcdRunJournal[] runs = [.. lines.GroupBy(l => l.RunId).Select(run => Run(stagingPath, [.. run])).OfType<EtcdRunJournal>()];
         Array.Reverse(runs);
 
-        // A cmdlet execution without an end entry in the journal normally counts as interrupted. If the staging folder is still locked, the
-        // newest such execution is still running instead.
+        // If the journal has no end entry for the newest cmdlet execution, that cmdlet was either interrupted or is still running. It is
+        // still running if the staging folder is locked.
         if (isHeld && runs is [{ State: EtcdRunState.Interrupted } newest, ..])
         {
             runs[0] = newest with { State = EtcdRunState.Running };

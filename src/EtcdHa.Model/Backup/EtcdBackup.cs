@@ -24,11 +24,12 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>The result of verifying the snapshot when the backup was taken.</summary>
     public required EtcdSnapshot Snapshot { get; init; }
 
-    /// <summary>The images that the members ran.</summary>
+    /// <summary>The container images that the members were running when the backup was taken.</summary>
     public IReadOnlyList<EtcdBackupImage> Images { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<EtcdBackupImage>();
 
     /// <summary>
-    /// The topology saved with the backup; null if its file is missing or unreadable. Binds to the next cmdlet in the pipeline.
+    /// The topology that was saved with the backup; null if the saved topology file is missing or unreadable. If you pipe the backup to
+    /// another cmdlet, this property binds to that cmdlet's -Topology parameter.
     /// </summary>
     public EtcdTopology? Topology { get; init; }
 
@@ -52,7 +53,7 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>Whether the backup has every file needed to rebuild the cluster, except private keys.</summary>
     public bool IsComplete => MissingFiles.Count == 0;
 
-    /// <summary>Whether only the encrypted snapshot exists.</summary>
+    /// <summary>Whether the backup contains its snapshot only in encrypted form.</summary>
     public bool IsEncrypted => Path.EndsWith(EncryptedExtension, StringComparison.Ordinal);
 
     /// <summary>SHA-256 of the encrypted file in lower-case hex, recorded by <c>Protect-EtcdSnapshot</c>; null when none was

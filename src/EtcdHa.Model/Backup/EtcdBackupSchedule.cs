@@ -3,11 +3,12 @@ namespace EtcdHa;
 /// <summary>The status of the scheduled backups that the hosts of a cluster take.</summary>
 public sealed record EtcdBackupSchedule : ICompactJson
 {
-    // The maximum age of the newest backup, in backup intervals. An older backup means that a scheduled backup was missed. One interval
-    // would be too strict, because each host's timer has an offset and a random delay.
+    // The maximum age of the newest backup, as a multiple of the backup interval. If the newest backup is older, a scheduled backup was
+    // missed. A limit of one interval would be too strict, because the hosts' backup timers fire at different times and have a random
+    // delay.
     private const int Periods = 2;
 
-    /// <summary>The topology of the cluster. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>The topology of the cluster. If you pipe this object to another cmdlet, that cmdlet uses this topology.</summary>
     public required EtcdTopology Topology { get; init; }
 
     /// <summary>
@@ -16,7 +17,7 @@ public sealed record EtcdBackupSchedule : ICompactJson
     /// </summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>When the hosts were inspected, in UTC.</summary>
+    /// <summary>The time, in UTC, at which the status of the scheduled backups was read from the hosts.</summary>
     public required DateTimeOffset Time { get; init; }
 
     /// <summary>The status of each host, in topology order.</summary>

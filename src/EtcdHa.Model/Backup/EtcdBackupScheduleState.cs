@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The state of scheduled backups, in order of increasing severity.</summary>
 public enum EtcdBackupScheduleState
 {
-    /// <summary>A backup was taken within the last two intervals, and every host is ready to take the next backup.</summary>
+    /// <summary>The newest backup is no older than twice the backup interval, and every host is ready to take the next backup.</summary>
     Ok,
 
     /// <summary>The state of the scheduled backups is unknown, because a host could not be inspected.</summary>
@@ -15,6 +15,6 @@ public enum EtcdBackupScheduleState
     /// <summary>No backup exists, or the newest backup is older than twice the backup interval.</summary>
     Stale,
 
-    /// <summary>A host has no running backup timer.</summary>
+    /// <summary>The backup timer is missing or not running on at least one host.</summary>
     Missing,
 }

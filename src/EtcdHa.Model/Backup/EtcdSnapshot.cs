@@ -15,14 +15,14 @@ public sealed record EtcdSnapshot : ICompactJson
         : Findings.Any(f => f.Fault == EtcdSnapshotFault.ChecksumMissing) ? EtcdSnapshotIntegrity.NoChecksum
         : EtcdSnapshotIntegrity.Verified;
 
-    /// <summary>The problems found in the file; empty if the file is exactly as etcd wrote it.</summary>
+    /// <summary>The problems found in the snapshot file; empty if the file is exactly as etcd wrote it.</summary>
     public IReadOnlyList<EtcdSnapshotFinding> Findings { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdSnapshotFinding>();
 
     /// <summary>SHA-256 of the whole file in lower-case hex, as <c>sha256sum</c> writes it.</summary>
     public required string Sha256 { get; init; }
 
-    /// <summary>The latest revision, as <c>snapshot status</c> reports it.</summary>
+    /// <summary>The latest etcd revision in the snapshot. <c>etcdutl snapshot status</c> reports the same value.</summary>
     public long? Revision { get; init; }
 
     /// <summary>The revision up to which the history was compacted; null if the history was never compacted.</summary>
@@ -68,14 +68,14 @@ public sealed record EtcdSnapshot : ICompactJson
     public IReadOnlyList<EtcdSnapshotMember> Members { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdSnapshotMember>();
 
-    /// <summary>IDs of members that had been removed, in lower-case hex.</summary>
+    /// <summary>The IDs of the members that were removed from the cluster before the snapshot was taken, in lower-case hex.</summary>
     public IReadOnlyList<string> RemovedMembers { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>The alarms that were active when the snapshot was taken.</summary>
     public IReadOnlyList<EtcdSnapshotAlarm> Alarms { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdSnapshotAlarm>();
 
-    /// <summary>The number of leases.</summary>
+    /// <summary>The number of etcd leases in the snapshot.</summary>
     public long? Leases { get; init; }
 
     /// <summary>Whether etcd authentication was enabled when the snapshot was taken.</summary>

@@ -23,7 +23,8 @@ public sealed record EtcdSnapshotBoot : ICompactJson
     public required uint DataHash { get; init; }
 
     /// <summary>
-    /// Whether the etcd that was started from the snapshot reported the same revision, key count and hash as the snapshot file.
+    /// Whether the test restore reproduced the snapshot's data. True if the temporary etcd reported the same revision, key count and hash
+    /// that the snapshot file has.
     /// </summary>
     public required bool HasSameData { get; init; }
 

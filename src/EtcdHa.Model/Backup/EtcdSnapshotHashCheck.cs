@@ -6,7 +6,9 @@ public enum EtcdSnapshotHashCheck
     /// <summary>The snapshot was not compared with the cluster, because no comparison was requested.</summary>
     NotChecked,
 
-    /// <summary>More than half of the members that responded have the same hash as the snapshot.</summary>
+    /// <summary>
+    /// The snapshot matches the cluster: more than half of the responding members report the same data hash as the snapshot.
+    /// </summary>
     Match,
 
     /// <summary>
@@ -16,8 +18,8 @@ public enum EtcdSnapshotHashCheck
     Mismatch,
 
     /// <summary>
-    /// The snapshot could not be compared, because the members have already compacted its revision. This does not indicate a problem with
-    /// the snapshot.
+    /// The snapshot could not be compared with the cluster, because the members have already compacted the snapshot's revision. This does
+    /// not indicate a problem with the snapshot.
     /// </summary>
     Compacted,
 

@@ -9,7 +9,7 @@ public enum EtcdCaRotationPhase
     /// <summary>The stage of a CA rotation in which every member is made to trust both the old CA and the new CA.</summary>
     TrustBoth,
 
-    /// <summary>The stage of a CA rotation in which the new CA reissues every certificate.</summary>
+    /// <summary>The stage of a CA rotation in which every certificate is replaced with one that the new CA signs.</summary>
     Reissue,
 
     /// <summary>The stage of a CA rotation in which the members stop trusting the old CA.</summary>

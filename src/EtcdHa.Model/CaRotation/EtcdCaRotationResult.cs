@@ -5,10 +5,13 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdCaRotationResult : EtcdHostResult
 {
-    /// <summary>The phase of the CA rotation that made these changes.</summary>
+    /// <summary>The stage of the CA rotation that this result describes: TrustBoth, Reissue or RemoveOldCa.</summary>
     public required EtcdCaRotationPhase Phase { get; init; }
 
-    /// <summary>The test connections that show which CA each port of the member now accepts.</summary>
+    /// <summary>
+    /// The results of test connections to the member's ports. Each result shows whether a port accepts client certificates from the old CA
+    /// or from the new CA.
+    /// </summary>
     public required IReadOnlyList<EtcdCaProbe> Probes { get; init => field = IndexedList.Of(value); }
 }
 
@@ -18,18 +21,18 @@ public sealed record EtcdCaRotationResult : EtcdHostResult
 /// </summary>
 public sealed record EtcdCaProbe : ICompactJson
 {
-    /// <summary>The URL of the tested port.</summary>
+    /// <summary>The URL of the member's port that the test connection was made to.</summary>
     public required string Url { get; init; }
 
     /// <summary>
-    /// Whether the test's client certificate was issued by the CA that remains after the rotation. False if it was issued by the CA that is
-    /// being removed.
+    /// Which CA issued the client certificate of this test connection. True means the CA that remains after the CA rotation. False means
+    /// the CA that is being removed.
     /// </summary>
     public required bool IsTargetCa { get; init; }
 
-    /// <summary>Whether the member accepted the connection.</summary>
+    /// <summary>Whether the member accepted the test connection and its client certificate.</summary>
     public required bool IsAccepted { get; init; }
 
-    /// <summary>Returns the result, such as <c>https://10.0.0.6:2380 rejects the outgoing CA</c>.</summary>
+    /// <summary>Describes the result of the test connection, such as <c>https://10.0.0.6:2380 rejects the outgoing CA</c>.</summary>
     public override string ToString() => $"{Url} {(IsAccepted ? "accepts" : "rejects")} the {(IsTargetCa ? "target" : "outgoing")} CA";
 }

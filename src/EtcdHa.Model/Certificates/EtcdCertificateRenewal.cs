@@ -7,17 +7,18 @@ public sealed record EtcdCertificateRenewal : EtcdMemberResult
     public required string HostName { get; init; }
 
     /// <summary>
-    /// kubeadm's base name: <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c> or <c>apiserver-etcd-client</c>.
+    /// The certificate's name, which is its relative file path without the extension: <c>etcd/server</c>, <c>etcd/peer</c>,
+    /// <c>etcd/healthcheck-client</c> or <c>apiserver-etcd-client</c>.
     /// </summary>
     public required string Name { get; init; }
 
     /// <summary>The absolute path of the certificate file on the host.</summary>
     public required string Path { get; init; }
 
-    /// <summary>Serial number in lower-case hex.</summary>
+    /// <summary>The serial number of the new certificate, in lower-case hex.</summary>
     public required string SerialNumber { get; init; }
 
-    /// <summary>End of validity, UTC.</summary>
+    /// <summary>When the new certificate expires, in UTC.</summary>
     public required DateTimeOffset NotAfter { get; init; }
 
     /// <summary>The serial number of the previous certificate; null if that certificate was missing or unreadable.</summary>
@@ -38,6 +39,6 @@ public sealed record EtcdCertificateRenewal : EtcdMemberResult
     public EtcdChange Status => OldSerialNumber is null ? EtcdChange.Created
         : OldSerialNumber == SerialNumber ? EtcdChange.Unchanged : EtcdChange.Updated;
 
-    /// <summary>Returns the member name, the certificate name and the status.</summary>
+    /// <summary>Returns the member name, the certificate name and the status of the certificate's renewal.</summary>
     public override string ToString() => $"{Member}: {Name}: {Status}";
 }

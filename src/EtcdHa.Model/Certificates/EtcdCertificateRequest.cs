@@ -3,8 +3,10 @@ namespace EtcdHa;
 /// <summary>A certificate signing request (CSR) in the staging folder, to be signed by an external CA.</summary>
 public sealed record EtcdCertificateRequest : EtcdMemberResult
 {
-    /// <summary>kubeadm's base name: <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c>,
-    /// <c>apiserver-etcd-client</c>.</summary>
+    /// <summary>
+    /// The certificate's file name in kubeadm's pki directory, without extension: <c>etcd/server</c>, <c>etcd/peer</c>,
+    /// <c>etcd/healthcheck-client</c> or <c>apiserver-etcd-client</c>.
+    /// </summary>
     public required string Name { get; init; }
 
     /// <summary>
@@ -30,6 +32,6 @@ public sealed record EtcdCertificateRequest : EtcdMemberResult
     /// <summary>Whether the certificate signing request was created by this command or was already up to date.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>Returns the member name and kubeadm's base name of the certificate.</summary>
+    /// <summary>Returns the member name followed by the certificate's name, such as <c>infra0 etcd/server</c>.</summary>
     public override string ToString() => $"{Member.Name} {Name}";
 }

@@ -6,7 +6,7 @@ public sealed record EtcdCertificateSet : EtcdMemberResult
     /// <summary>The absolute path of the member's certificates directory, <c>&lt;staging&gt;/&lt;member&gt;/pki</c>.</summary>
     public required string Path { get; init; }
 
-    /// <summary>The certificates: etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client.</summary>
+    /// <summary>The member's four certificates: etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client.</summary>
     public required IReadOnlyList<EtcdCertificate> Certificates { get; init => field = IndexedList.Of(value); }
 
     /// <summary>The earliest expiry time among the member's certificates.</summary>

@@ -6,10 +6,12 @@ public enum EtcdCertificateState
     /// <summary>The certificate has no problems.</summary>
     Ok,
 
-    /// <summary>The CA expires before the certificate, and the certificate stops working at that time.</summary>
+    /// <summary>
+    /// The certificate's CA expires earlier than the certificate itself. The certificate will stop working when the CA expires.
+    /// </summary>
     CaExpiresFirst,
 
-    /// <summary>The CA file contains more than one CA, as it does during a CA rotation.</summary>
+    /// <summary>The CA certificate file contains more than one CA certificate, as it does during a CA rotation.</summary>
     MultipleCas,
 
     /// <summary>Users other than root can read the key or write to the certificate.</summary>

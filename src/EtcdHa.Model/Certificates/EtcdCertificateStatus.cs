@@ -3,7 +3,8 @@ namespace EtcdHa;
 /// <summary>A certificate of a cluster, read from a file or from a member's TLS handshake. Contains no key material.</summary>
 public sealed record EtcdCertificateStatus : ICompactJson
 {
-    // Expiry within a week is an error, because there is no time left to schedule a maintenance window.
+    // A certificate that expires within this number of days is reported as an error, because too little time is left to schedule a
+    // maintenance window for the renewal.
     private const int CriticalDays = 7;
 
     /// <summary>The topology of the cluster.</summary>
@@ -14,32 +15,37 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// </summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, that cmdlet uses the path as
+    /// its -StagingPath.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>Where the certificate was found.</summary>
     public required EtcdCertificateSource Source { get; init; }
 
-    /// <summary>The SSH target that was inspected or used to reach the member; null for the workstation.</summary>
+    /// <summary>The SSH host through which the certificate was read; null if the workstation read the certificate without SSH.</summary>
     public string? HostName { get; init; }
 
     /// <summary>
-    /// kubeadm's base name: <c>etcd/ca</c>, <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c> or
-    /// <c>apiserver-etcd-client</c>.
+    /// The name that kubeadm uses for the certificate: <c>etcd/ca</c>, <c>etcd/server</c>, <c>etcd/peer</c>, <c>etcd/healthcheck-client</c>
+    /// or <c>apiserver-etcd-client</c>.
     /// </summary>
     public required string Name { get; init; }
 
     /// <summary>
-    /// The absolute path of the file. For a certificate from a TLS handshake, the URL, such as <c>https://10.0.0.6:2379</c>.
+    /// The absolute path of the certificate file. If the certificate was read from a TLS handshake, this is the URL of the member's port,
+    /// such as <c>https://10.0.0.6:2379</c>.
     /// </summary>
     public required string Path { get; init; }
 
     /// <summary>
-    /// The subject, such as <c>CN=infra0</c>. If no certificate could be read, this and all other certificate fields are null.
+    /// The certificate's subject, such as <c>CN=infra0</c>. If the certificate could not be read, this property is null, as are all other
+    /// properties that come from the certificate.
     /// </summary>
     public string? Subject { get; init; }
 
-    /// <summary>The name of the issuer.</summary>
+    /// <summary>The name of the CA that issued the certificate.</summary>
     public string? Issuer { get; init; }
 
     /// <summary>
@@ -48,7 +54,7 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// </summary>
     public string? CaSha256 { get; init; }
 
-    /// <summary>Serial number in lower-case hex.</summary>
+    /// <summary>The certificate's serial number in lower-case hex.</summary>
     public string? SerialNumber { get; init; }
 
     /// <summary>
@@ -57,10 +63,10 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// </summary>
     public string? ServedSerialNumber { get; init; }
 
-    /// <summary>Start of validity, UTC.</summary>
+    /// <summary>The time at which the certificate becomes valid, in UTC.</summary>
     public DateTimeOffset? NotBefore { get; init; }
 
-    /// <summary>End of validity, UTC.</summary>
+    /// <summary>The time at which the certificate expires, in UTC.</summary>
     public DateTimeOffset? NotAfter { get; init; }
 
     /// <summary>
@@ -78,7 +84,7 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// <summary>Extended key usages: <c>serverAuth</c>, <c>clientAuth</c>, others by their object identifier.</summary>
     public IReadOnlyList<string> ExtendedKeyUsage { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>SHA-256 fingerprint in lower-case hex.</summary>
+    /// <summary>The certificate's SHA-256 fingerprint in lower-case hex.</summary>
     public string? Sha256 { get; init; }
 
     /// <summary>
@@ -90,10 +96,10 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// <summary>Whether the private key matches the certificate; null if the key was not checked or the result is unknown.</summary>
     public bool? HasMatchingKey { get; init; }
 
-    /// <summary>Owner and group of the file on its host, <c>root:root</c>.</summary>
+    /// <summary>The owner and group of the certificate file on its host, such as <c>root:root</c>.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Mode of the file on its host in octal, <c>0644</c>.</summary>
+    /// <summary>The permissions of the certificate file on its host, in octal, such as <c>0644</c>.</summary>
     public string? Mode { get; init; }
 
     /// <summary>All problems with the certificate; empty if there are none.</summary>
@@ -114,6 +120,8 @@ public sealed record EtcdCertificateStatus : ICompactJson
         _ => DaysLeft < CriticalDays ? EtcdCheckSeverity.Error : EtcdCheckSeverity.Warning,
     };
 
-    /// <summary>Returns the path followed by the findings, or by the certificate name if there are no findings.</summary>
+    /// <summary>
+    /// Returns the certificate's path followed by its problems. If there are no problems, the certificate's name follows the path.
+    /// </summary>
     public override string ToString() => $"{Path}: {(Findings.Count == 0 ? Name : string.Join("; ", Findings))}";
 }

@@ -13,10 +13,12 @@ public sealed record EtcdMemberCertificate : EtcdCertificate
     public EtcdMemberCertificate(EtcdCertificate certificate, EtcdTopology topology, EtcdMember member, string stagingPath)
         : base(certificate) => (Topology, Member, StagingPath) = (topology, member, stagingPath);
 
-    /// <summary>The topology of the cluster. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>The topology of the cluster. If you pipe this object to another cmdlet, that cmdlet uses this topology.</summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The member that the certificate belongs to. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The member that the certificate belongs to. If you pipe this object to another cmdlet, that cmdlet acts on this member.
+    /// </summary>
     public required EtcdMember Member { get; init; }
 
     /// <summary>
@@ -25,6 +27,6 @@ public sealed record EtcdMemberCertificate : EtcdCertificate
     /// </summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>Returns the member name and kubeadm's base name of the certificate.</summary>
+    /// <summary>Returns the member name followed by the certificate's name, such as <c>infra0 etcd/server</c>.</summary>
     public override string ToString() => $"{Member.Name} {Name}";
 }

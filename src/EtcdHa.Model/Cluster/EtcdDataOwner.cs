@@ -12,8 +12,9 @@ public enum EtcdDataOwner
     ThisMember,
 
     /// <summary>
-    /// The etcd data directory belongs to the topology's cluster. However, the member ID in the data is not the ID that the topology
-    /// implies for the host's member. Either that member joined after the cluster was bootstrapped, or the data belongs to another member.
+    /// The etcd data directory has the cluster ID of the topology's cluster. However, its member ID differs from the ID that is computed
+    /// from the topology for this host's member. Either this member joined after the cluster was bootstrapped, or the data belongs to
+    /// another member.
     /// </summary>
     ThisCluster,
 

@@ -9,10 +9,13 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// <summary>The topology, if the endpoint was taken from a topology.</summary>
     public EtcdTopology? Topology { get; init; }
 
-    /// <summary>The member, if the endpoint was taken from a topology.</summary>
+    /// <summary>The member that the checked endpoint belongs to; null if the endpoint was not taken from a topology.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, that cmdlet uses this staging
+    /// folder.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>
@@ -90,7 +93,8 @@ public sealed record EtcdEndpointHealth : ICompactJson
     public long? DbSize { get; init; }
 
     /// <summary>
-    /// The bytes of the database file that hold data, which is the size after defragmentation. Null for etcd 3.3 and earlier.
+    /// The number of bytes in use in etcd's database file. Defragmentation would shrink the file to this size. Null for etcd 3.3 and
+    /// earlier.
     /// </summary>
     public long? DbSizeInUse { get; init; }
 
@@ -106,7 +110,10 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// </summary>
     public string? DowngradeTarget { get; init; }
 
-    /// <summary>Active alarms, such as <c>NOSPACE</c>; an alarm of one member makes every endpoint unhealthy.</summary>
+    /// <summary>
+    /// The cluster's active etcd alarms, such as <c>NOSPACE</c>. If any member has an alarm, every endpoint of the cluster is reported as
+    /// unhealthy.
+    /// </summary>
     public IReadOnlyList<string> Alarms { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>

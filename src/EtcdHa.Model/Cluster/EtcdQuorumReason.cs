@@ -6,41 +6,44 @@ public enum EtcdQuorumReason
     /// <summary>The action is allowed, because enough other members are healthy to keep the quorum.</summary>
     EnoughHealthyMembers,
 
-    /// <summary>etcd is not running on any host, so the action disrupts nothing.</summary>
+    /// <summary>The action on the member is allowed, because etcd is not running on any host.</summary>
     ClusterNotRunning,
 
-    /// <summary>The member does not vote: it is a learner or is not in the cluster.</summary>
+    /// <summary>The action on the member is allowed, because the member has no vote: it is a learner or is not in the cluster.</summary>
     NonVotingMember,
 
-    /// <summary>Quorum is already lost, so the action cannot make things worse.</summary>
+    /// <summary>The action on the member is allowed, because the cluster has already lost its quorum.</summary>
     QuorumAlreadyLost,
 
     /// <summary>The action is denied, because too few of the other members would be healthy.</summary>
     TooFewHealthyMembers,
 
-    /// <summary>No member returned the member list.</summary>
+    /// <summary>The action on the member is blocked, because etcd's member list could not be read from any member.</summary>
     MembersUnknown,
 
-    /// <summary>Some members could not be queried, and quorum may depend on them.</summary>
+    /// <summary>The action on the member is blocked, because some members could not be queried and the quorum may depend on them.</summary>
     StateUnknown,
 
-    /// <summary>The members do not agree on a leader and its term.</summary>
+    /// <summary>The action on the member is blocked, because the members do not agree on the leader and the Raft term.</summary>
     NoStableLeader,
 
-    /// <summary>The action is denied, because the cluster has not yet stayed healthy for the required time.</summary>
+    /// <summary>The action on the member is blocked, because the cluster has not been healthy for long enough.</summary>
     NotStable,
 
-    /// <summary>The kubelet is not running on the host, so etcd would not stop or start.</summary>
+    /// <summary>
+    /// The action on the member is blocked, because the kubelet is not running on the host and so cannot stop or start etcd.
+    /// </summary>
     KubeletDown,
 
-    /// <summary>More than one etcd process is running on the host.</summary>
+    /// <summary>The action on the member is blocked, because more than one etcd process is running on the host.</summary>
     MultipleEtcdProcesses,
 
-    /// <summary>A member's data is corrupt (alarm CORRUPT).</summary>
+    /// <summary>The action is denied, because etcd's CORRUPT alarm reports that a member's data is corrupt.</summary>
     DataCorrupt,
 
     /// <summary>
-    /// Starting a member with its current host configuration is unsafe, for example because its manifest has --force-new-cluster.
+    /// The action is denied, because starting a member with the current configuration on its host would be unsafe. For example, the
+    /// member's manifest may contain --force-new-cluster.
     /// </summary>
     UnsafeNextStart,
 }

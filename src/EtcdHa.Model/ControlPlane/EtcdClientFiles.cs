@@ -18,16 +18,24 @@ public sealed record EtcdClientFiles : ICompactJson
     /// </summary>
     public required EtcdMember SourceMember { get; init; }
 
-    /// <summary>The SSH target the files were copied to.</summary>
+    /// <summary>The SSH target of the control plane host to which the etcd client certificate files were copied.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>The CA certificate on the host: <c>etcd.external.caFile</c>.</summary>
+    /// <summary>
+    /// The path of etcd's CA certificate on the control plane host. Use it as <c>etcd.external.caFile</c> in the kubeadm configuration.
+    /// </summary>
     public required string CaFile { get; init; }
 
-    /// <summary>The client certificate on the host: <c>etcd.external.certFile</c>.</summary>
+    /// <summary>
+    /// The path of the etcd client certificate on the control plane host. Use it as <c>etcd.external.certFile</c> in the kubeadm
+    /// configuration.
+    /// </summary>
     public required string CertFile { get; init; }
 
-    /// <summary>The client key on the host: <c>etcd.external.keyFile</c>.</summary>
+    /// <summary>
+    /// The path of the etcd client's private key on the control plane host. Use it as <c>etcd.external.keyFile</c> in the kubeadm
+    /// configuration.
+    /// </summary>
     public required string KeyFile { get; init; }
 
     /// <summary>When the client certificate expires.</summary>

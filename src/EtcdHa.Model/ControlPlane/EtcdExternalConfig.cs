@@ -28,7 +28,8 @@ public sealed record EtcdExternalConfig : ICompactJson
     public required string Content { get; init; }
 
     /// <summary>
-    /// Whether the output file with the kubeadm configuration was written or was already up to date; null if no output file was requested.
+    /// Shows whether the cmdlet wrote the kubeadm configuration to the output file, or found that file already up to date. Null if no
+    /// output file was requested.
     /// </summary>
     public EtcdChange? Status { get; init; }
 }

@@ -16,7 +16,8 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     public required string HostName { get; init; }
 
     /// <summary>
-    /// The configuration in which the etcd endpoints were updated, such as the API server's manifest or kubeadm's ClusterConfiguration.
+    /// Identifies the control plane configuration whose etcd endpoints were updated, such as the API server's manifest or kubeadm's
+    /// ClusterConfiguration.
     /// </summary>
     public required EtcdExternalSource Source { get; init; }
 
@@ -26,10 +27,10 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     /// <summary>The etcd endpoints that the control plane is configured with after the update.</summary>
     public required IReadOnlyList<string> Endpoints { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The overall kind of change, combined from the results of all <see cref="Steps"/>.</summary>
+    /// <summary>The overall change that updating the etcd endpoints made, combined from all entries in <see cref="Steps"/>.</summary>
     public required EtcdChange Status { get; init; }
 
-    /// <summary>The individual actions of the update, such as writing a file, in the order in which they ran.</summary>
+    /// <summary>The individual actions that were run to update the etcd endpoints, such as writing a file, in execution order.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
     /// <summary>

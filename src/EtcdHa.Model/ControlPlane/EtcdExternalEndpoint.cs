@@ -1,8 +1,9 @@
 namespace EtcdHa;
 
 /// <summary>
-/// An etcd endpoint that a Kubernetes control plane is configured to use, or a member's endpoint that is missing from the control plane's
-/// configuration. This type has no <c>Member</c> property, so a cmdlet that receives it from the pipeline works on the whole cluster.
+/// One row in the comparison of a Kubernetes control plane's etcd endpoints with the topology's members. A row describes either a
+/// configured endpoint or a member that is missing from the configuration. If you pipe a row to another cmdlet, that cmdlet works on the
+/// whole cluster, because the row has no <c>Member</c> property.
 /// </summary>
 public sealed record EtcdExternalEndpoint : ICompactJson
 {

@@ -3,18 +3,23 @@ namespace EtcdHa;
 /// <summary>The result of checking an etcd endpoint in a control plane's configuration.</summary>
 public enum EtcdExternalState
 {
-    /// <summary>The endpoint is the client URL of a member.</summary>
+    /// <summary>The etcd endpoint in the control plane's configuration is correct: it is the client URL of a member.</summary>
     Ok,
 
-    /// <summary>The client URL of a member is missing from the configuration.</summary>
+    /// <summary>A member's client URL is missing from the etcd endpoints in the control plane's configuration.</summary>
     Missing,
 
-    /// <summary>The endpoint points to a member's host, but its port is not that member's client port.</summary>
+    /// <summary>
+    /// The etcd endpoint in the control plane's configuration points to a member's host, but not to that member's client port.
+    /// </summary>
     WrongPort,
 
-    /// <summary>The endpoint points to a member but does not use TLS.</summary>
+    /// <summary>The etcd endpoint in the control plane's configuration points to a member, but does not use HTTPS.</summary>
     NotHttps,
 
-    /// <summary>The endpoint matches no member of the topology. The member was removed or belongs to another cluster.</summary>
+    /// <summary>
+    /// The etcd endpoint in the control plane's configuration matches no member of the topology. The endpoint belongs to a removed member
+    /// or to another cluster.
+    /// </summary>
     NotMember,
 }

@@ -7,7 +7,8 @@ public abstract record EtcdHostResult : EtcdMemberResult
     public required string HostName { get; init; }
 
     /// <summary>
-    /// The combined result of all <see cref="Steps"/>; <see cref="EtcdChange.Unchanged"/> if nothing on the host changed.
+    /// The overall change that was made to the host, combined from all entries in <see cref="Steps"/>. The value is
+    /// <see cref="EtcdChange.Unchanged"/> if nothing on the host changed.
     /// </summary>
     public required EtcdChange Status { get; init; }
 
@@ -17,9 +18,13 @@ public abstract record EtcdHostResult : EtcdMemberResult
     /// <summary>How many of the <see cref="Steps"/> changed something on the host.</summary>
     public int Changed => Steps.Count(s => s.Change != EtcdChange.Unchanged);
 
-    /// <summary>How long the command worked on the host, measured from opening the SSH connection until the host's last response.</summary>
+    /// <summary>
+    /// How long the cmdlet worked on this host, measured from the opening of the SSH connection to the host's last response.
+    /// </summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>Returns the member name and the status. Derived types use the same format.</summary>
+    /// <summary>
+    /// Returns the member name and the overall change to the member's host (<see cref="Status"/>). Derived types use the same format.
+    /// </summary>
     public sealed override string ToString() => $"{Member}: {Status}";
 }

@@ -1,8 +1,9 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no
-/// secrets. After a failure, it is available in <see cref="EtcdHaException.Operation"/>.
+/// The result of a command that changes a cluster. It contains the overall outcome, the outcome of each part of the command's plan, and the
+/// command's result objects. It contains no secrets. If the command fails, this result is available in the exception's
+/// <see cref="EtcdHaException.Operation"/> property.
 /// </summary>
 public sealed record EtcdOperation : ICompactJson
 {
@@ -24,7 +25,10 @@ public sealed record EtcdOperation : ICompactJson
     /// </summary>
     public required string StagingPath { get; init; }
 
-    /// <summary>The outcome of the command. Partial means that the command finished, but skipped a host or had another error.</summary>
+    /// <summary>
+    /// The outcome of the command. <c>Partial</c> means that the command ran to its end, but skipped a host or reported a non-terminating
+    /// error.
+    /// </summary>
     public required EtcdRunOutcome Outcome { get; init; }
 
     /// <summary>

@@ -8,9 +8,9 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdPlan : ICompactJson
 {
-    // The properties are declared in the order in which they appear in a plan file.
+    // Keep the following properties in order: a plan file lists them in the order in which they are declared here.
 
-    /// <summary>When the hosts were inspected, in UTC.</summary>
+    /// <summary>The time, in UTC, at which the hosts were inspected to create this plan.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 
     /// <summary>The absolute path of the staging folder on the workstation.</summary>
@@ -37,7 +37,7 @@ public sealed record EtcdPlan : ICompactJson
     /// <summary>The inspected hosts, in topology order.</summary>
     public required IReadOnlyList<EtcdPlanHost> Hosts { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The steps, ordered by phase and then by host.</summary>
+    /// <summary>The steps of the plan, in execution order.</summary>
     public required IReadOnlyList<EtcdPlanStep> Steps { get; init => field = IndexedList.Of(value); }
 
     /// <summary>Whether the plan has no steps.</summary>

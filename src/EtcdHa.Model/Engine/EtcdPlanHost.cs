@@ -3,15 +3,15 @@ namespace EtcdHa;
 /// <summary>The state of a member's host when a plan was created.</summary>
 public sealed record EtcdPlanHost : ICompactJson
 {
-    /// <summary>The member.</summary>
+    /// <summary>The etcd member that runs on this host.</summary>
     public required EtcdMember Member { get; init; }
 
     /// <summary>The SSH target, <c>user@host[:port]</c>.</summary>
     public required string HostName { get; init; }
 
     /// <summary>
-    /// A SHA-256 hash of the type, owner, mode and content hash of every inspected path, in lower-case hex. The hash stays the same as long
-    /// as the host is unchanged.
+    /// A fingerprint of the host's files at the time the plan was created, as a SHA-256 hash in lower-case hex. The hash covers the type,
+    /// owner, mode and content of every path that was inspected for the plan. It stays the same as long as those paths are unchanged.
     /// </summary>
     public required string StateSha256 { get; init; }
 

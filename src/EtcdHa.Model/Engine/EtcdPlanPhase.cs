@@ -9,7 +9,8 @@ public enum EtcdPlanPhase
     Workstation,
 
     /// <summary>
-    /// Configures the kubelet as the service manager for etcd: writes the drop-in and configuration, and restarts the kubelet.
+    /// The part of an installation that sets up the kubelet to run etcd. It writes the kubelet's systemd drop-in and configuration file,
+    /// and restarts the kubelet.
     /// </summary>
     Kubelet,
 

@@ -10,7 +10,8 @@ public sealed record EtcdPlanSettings : ICompactJson
     public EtcdStaleData StaleData { get; init; }
 
     /// <summary>
-    /// Whether to replace manifests that still have <c>initial-cluster-state=new</c>. Replacing a manifest restarts its member.
+    /// Whether to replace the etcd manifests that still have <c>initial-cluster-state=new</c>, the setting for bootstrapping a new cluster.
+    /// A member restarts when its manifest is replaced.
     /// </summary>
     public bool DisableBootstrap { get; init; }
 }

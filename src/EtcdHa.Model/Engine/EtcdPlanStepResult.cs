@@ -30,7 +30,8 @@ public sealed record EtcdPlanStepResult : ICompactJson
     public TimeSpan Duration { get; init; }
 
     /// <summary>
-    /// The SHA-256 of the written file in lower-case hex, also for a newly generated key or certificate; null if the step wrote no file.
+    /// The SHA-256 hash, in lower-case hex, of the file that the plan step wrote; null if the step wrote no file. The hash is reported even
+    /// if the file is a newly generated private key or certificate.
     /// </summary>
     public string? Sha256 { get; init; }
 

@@ -8,10 +8,16 @@ public sealed record EtcdRun : ICompactJson
     /// <summary>Identifies this execution of the plan: 32 hexadecimal digits.</summary>
     public required string RunId { get; init; }
 
-    /// <summary>The topology, including its initial-cluster-token. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The cluster's topology, including its initial-cluster-token. If you pipe this object to another cmdlet, this value binds to
+    /// -Topology.
+    /// </summary>
     public required EtcdTopology Topology { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, the path binds to
+    /// -StagingPath.
+    /// </summary>
     public required string StagingPath { get; init; }
 
     /// <summary>The plan that was run.</summary>

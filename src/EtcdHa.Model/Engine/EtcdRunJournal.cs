@@ -13,8 +13,8 @@ public sealed record EtcdRunJournal : ICompactJson
     public EtcdMember? Member { get; init; }
 
     /// <summary>
-    /// The path of the staging folder. For the workstation's journal, this is the folder that stores the journal. For a host's journal, it
-    /// is the topology's staging folder. Null if there is none.
+    /// The path of the cluster's staging folder; null if there is no staging folder. If this entry comes from the workstation's journal,
+    /// the journal is stored in this folder.
     /// </summary>
     public string? StagingPath { get; init; }
 
@@ -33,10 +33,10 @@ public sealed record EtcdRunJournal : ICompactJson
     /// <summary>The names of the cluster's members.</summary>
     public required string Cluster { get; init; }
 
-    /// <summary>The hash of the plan that was run; null if the cmdlet has no plan.</summary>
+    /// <summary>The hash of the plan that the cmdlet ran; null if the cmdlet did not run a plan.</summary>
     public string? PlanHash { get; init; }
 
-    /// <summary>The current or final state of the cmdlet's execution.</summary>
+    /// <summary>The state of this execution of the cmdlet, such as Running, Completed or Interrupted.</summary>
     public required EtcdRunState State { get; init; }
 
     /// <summary>When the cmdlet started, according to the clock of the machine that has the journal.</summary>
@@ -55,11 +55,11 @@ public sealed record EtcdRunJournal : ICompactJson
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>
-    /// Whether one of the cmdlet's scripts is running on the host. The host's lock cannot be taken over during that time.
+    /// Whether the cmdlet is currently running a script on the host. While the script runs, no other cmdlet can take over the host's lock.
     /// </summary>
     public bool IsStepRunning { get; init; }
 
-    /// <summary>The actions that the cmdlet started, in order.</summary>
+    /// <summary>The steps that the cmdlet started, as recorded in the journal, oldest first.</summary>
     public required IReadOnlyList<EtcdRunJournalStep> Steps { get; init => field = IndexedList.Of(value); }
 
     /// <summary>The action that was in progress when the cmdlet failed or was interrupted; null if there is no such action.</summary>

@@ -101,7 +101,10 @@ public sealed class EtcdLockException(Exception? cause, EtcdError errorId, param
     /// <summary>Creates an error without an inner exception.</summary>
     public EtcdLockException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 
-    /// <summary>The journal entry of the command that holds the lock; null if the lock is no longer held.</summary>
+    /// <summary>
+    /// The journal entry of the other EtcdHa command, which holds the lock on the host or staging folder. Null if that lock has since been
+    /// released.
+    /// </summary>
     public EtcdRunJournal? Holder { get; init; }
 }
 

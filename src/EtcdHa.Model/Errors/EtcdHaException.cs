@@ -25,14 +25,14 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     public string RecommendedAction { get; } = Format($"{errorId}.Action", arguments);
 
     /// <summary>
-    /// The member, host, path or value that the error is about, used as the ErrorRecord's target object. Defaults to the first message
-    /// argument.
+    /// The member, host, path or value that the error is about. It becomes the TargetObject of PowerShell's ErrorRecord. The default is the
+    /// first value that is inserted into the error message.
     /// </summary>
     public object? Subject { get; init; } = arguments.FirstOrDefault();
 
     /// <summary>
-    /// If this error made a cmdlet fail while it was changing a cluster, the result of that cmdlet, including its steps and all its errors.
-    /// Otherwise null.
+    /// The result of the cluster operation that failed with this error, including the operation's steps and all its errors. Null if the
+    /// error did not occur while a cmdlet was changing a cluster.
     /// </summary>
     public EtcdOperation? Operation { get; set; }
 

@@ -27,7 +27,7 @@ public enum EtcdDifferenceKind
     /// <summary>The kubelet unit is not running, or is running with a different configuration.</summary>
     Kubelet,
 
-    /// <summary>An etcd flag in the static pod manifest differs.</summary>
+    /// <summary>An etcd flag in the static pod manifest differs from the topology.</summary>
     ManifestFlag,
 
     /// <summary>The static pod manifest differs from the topology in something other than the etcd flags and the image.</summary>

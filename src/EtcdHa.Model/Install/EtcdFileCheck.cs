@@ -8,7 +8,7 @@ public sealed record EtcdFileCheck : EtcdMemberResult
     /// <summary>The SSH target of the host on which the file was checked.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>The path on the host.</summary>
+    /// <summary>The path of the checked file or directory on the host.</summary>
     public required string Path { get; init; }
 
     /// <summary>Whether the host should have this file, according to the kubeadm HA etcd guide.</summary>
@@ -17,21 +17,23 @@ public sealed record EtcdFileCheck : EtcdMemberResult
     /// <summary>Whether the file passed all checks.</summary>
     public required bool Passed { get; init; }
 
-    /// <summary>Descriptions of the problems; empty if the file passed.</summary>
+    /// <summary>Descriptions of the problems that were found with the checked file; empty if the file passed all checks.</summary>
     public IReadOnlyList<string> Findings { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>The owner and group, such as <c>root:root</c>; null if the file is missing.</summary>
+    /// <summary>The owner and group of the checked file, such as <c>root:root</c>; null if the file is missing.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>The mode in octal, such as <c>0600</c>; null if the file is missing.</summary>
+    /// <summary>The permissions of the checked file in octal, such as <c>0600</c>; null if the file is missing.</summary>
     public string? Mode { get; init; }
 
-    /// <summary>The SHA-256 of the content in lower-case hex; null for a directory or a missing file.</summary>
+    /// <summary>The SHA-256 hash of the checked file's content, in lower-case hex; null for a directory or a missing file.</summary>
     public string? Sha256 { get; init; }
 
-    /// <summary>End of validity of a certificate, UTC; null for other files.</summary>
+    /// <summary>The time at which the certificate expires, in UTC; null if the checked file is not a certificate.</summary>
     public DateTimeOffset? NotAfter { get; init; }
 
-    /// <summary>Returns the member name, the path and the findings.</summary>
+    /// <summary>
+    /// Returns the member name and the path of the checked file, followed by the file's problems or the word <c>passed</c>.
+    /// </summary>
     public override string ToString() => $"{Member}: {Path}: {(Passed ? "passed" : string.Join(", ", Findings))}";
 }

@@ -6,14 +6,14 @@ public sealed record EtcdImageReference : ICompactJson
     /// <summary>The full image reference, such as <c>registry.k8s.io/etcd:3.6.8-0</c>.</summary>
     public string Image => $"{Repository}:{Tag}";
 
-    /// <summary>The image without its tag, <c>registry.k8s.io/etcd</c>.</summary>
+    /// <summary>The image name without its tag, such as <c>registry.k8s.io/etcd</c>.</summary>
     public required string Repository { get; init; }
 
-    /// <summary>The tag, such as <c>3.6.8-0</c>.</summary>
+    /// <summary>The image tag, such as <c>3.6.8-0</c>.</summary>
     public required string Tag { get; init; }
 
     /// <summary>
-    /// The etcd version in the tag, such as <c>3.6.8</c>; null if this is not an etcd image or the tag contains no version.
+    /// The etcd version in the image tag, such as <c>3.6.8</c>. Null if the image is not an etcd image, or if its tag contains no version.
     /// </summary>
     public string? EtcdVersion { get; init; }
 

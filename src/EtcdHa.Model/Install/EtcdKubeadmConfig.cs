@@ -12,6 +12,6 @@ public sealed record EtcdKubeadmConfig : EtcdMemberResult
     /// <summary>The text of the member's kubeadmcfg.yaml.</summary>
     public required string Content { get; init; }
 
-    /// <summary>Whether the member's kubeadmcfg.yaml was written or was already up to date.</summary>
+    /// <summary>What happened to the member's kubeadmcfg.yaml: the file was either written or already up to date.</summary>
     public required EtcdChange Status { get; init; }
 }

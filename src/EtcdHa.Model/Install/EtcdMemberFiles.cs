@@ -1,8 +1,8 @@
 namespace EtcdHa;
 
-/// <summary>The files of one member on its host.</summary>
+/// <summary>The result of copying a member's certificates, private keys and kubeadm configuration to the member's host.</summary>
 public sealed record EtcdMemberFiles : EtcdHostResult
 {
-    /// <summary>Whether <c>ca.key</c> was included in the copied files.</summary>
+    /// <summary>Whether the etcd CA's private key (<c>ca.key</c>) is among the files that were copied to the member's host.</summary>
     public required bool IncludesCaKey { get; init; }
 }

@@ -1,6 +1,8 @@
 namespace EtcdHa;
 
-/// <summary>How to handle a data directory that a previous member left on a host where no member is installed.</summary>
+/// <summary>
+/// Specifies what an installation does if a host has no etcd installed, but still has the data directory of a previous member.
+/// </summary>
 public enum EtcdStaleData
 {
     /// <summary>
@@ -16,8 +18,8 @@ public enum EtcdStaleData
     MoveAside,
 
     /// <summary>
-    /// Reuse an existing etcd data directory if its member ID and cluster ID match the topology, and report an error if they do not.
-    /// Matching IDs do not rule out that the data comes from an older cluster that had the same IDs.
+    /// Reuse an existing etcd data directory if its member ID and cluster ID match the topology, and report an error if they do not. The
+    /// data of an older cluster that had the same IDs also passes this check.
     /// </summary>
     Adopt,
 }

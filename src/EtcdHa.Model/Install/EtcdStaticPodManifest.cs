@@ -15,6 +15,6 @@ public sealed record EtcdStaticPodManifest : EtcdMemberResult
     /// <summary>The text of the static pod manifest.</summary>
     public required string Content { get; init; }
 
-    /// <summary>Whether the cmdlet wrote the manifest file, or found the file already up to date.</summary>
+    /// <summary>Indicates whether the manifest file in the staging folder was written or was already up to date.</summary>
     public required EtcdChange Status { get; init; }
 }

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>An active alarm in a running cluster. An alarm on one member blocks writes on all members.</summary>
 public sealed record EtcdAlarm : ICompactJson
 {
-    /// <summary>The topology.</summary>
+    /// <summary>The topology of the cluster that has this alarm.</summary>
     public required EtcdTopology Topology { get; init; }
 
     /// <summary>
@@ -26,7 +26,7 @@ public sealed record EtcdAlarm : ICompactJson
     /// <summary>The type of the alarm, such as NoSpace or Corrupt.</summary>
     public required EtcdAlarmKind Alarm { get; init; }
 
-    /// <summary>A description of the alarm.</summary>
+    /// <summary>A description of what this etcd alarm means.</summary>
     public string Meaning => Alarm switch
     {
         EtcdAlarmKind.NoSpace => "the database has reached its quota, and the cluster rejects writes",
@@ -34,7 +34,7 @@ public sealed record EtcdAlarm : ICompactJson
         _ => "unknown alarm type",
     };
 
-    /// <summary>The recommended action.</summary>
+    /// <summary>What the operator should do to resolve this etcd alarm.</summary>
     public string Remedy => Alarm switch
     {
         EtcdAlarmKind.NoSpace => "Run Clear-EtcdAlarm -Recover to free space and clear the alarm.",

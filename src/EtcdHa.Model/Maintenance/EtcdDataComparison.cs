@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The result of comparing a member's data with the other members, using the hash of all keys at one revision.</summary>
 public sealed record EtcdDataComparison : ICompactJson
 {
-    /// <summary>The topology.</summary>
+    /// <summary>The topology of the cluster whose members' data was compared.</summary>
     public required EtcdTopology Topology { get; init; }
 
     /// <summary>
@@ -12,7 +12,7 @@ public sealed record EtcdDataComparison : ICompactJson
     /// </summary>
     public string? StagingPath { get; init; }
 
-    /// <summary>The member; null if it is not in the topology.</summary>
+    /// <summary>The member whose data was compared; null if the member is in etcd's member list but not in the topology.</summary>
     public EtcdMember? Member { get; init; }
 
     /// <summary>The member's name in etcd's member list.</summary>
@@ -35,10 +35,12 @@ public sealed record EtcdDataComparison : ICompactJson
     /// </summary>
     public long? CompactRevision { get; init; }
 
-    /// <summary>Why the data could not be compared; otherwise empty.</summary>
+    /// <summary>
+    /// The reason why this member's data could not be compared with the other members' data; empty if the comparison was made.
+    /// </summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>A description of the result and the recommended action.</summary>
+    /// <summary>A text that says whether this member's data matches the data of the other members, and what to do if it does not.</summary>
     public string Finding => State switch
     {
         EtcdDataState.Consistent => "the data matches",
@@ -47,6 +49,6 @@ public sealed record EtcdDataComparison : ICompactJson
         _ => $"not compared: {Reason}",
     };
 
-    /// <summary>Returns the member name and the state.</summary>
+    /// <summary>Returns the member name and the result of comparing the member's data with the other members' data.</summary>
     public override string ToString() => $"{Name}: {State}";
 }

@@ -3,17 +3,18 @@ namespace EtcdHa;
 /// <summary>The result of comparing a member's data with the other members.</summary>
 public enum EtcdDataState
 {
-    /// <summary>The data matches all or most of the other members.</summary>
+    /// <summary>The member has the same data as all or most of the other members.</summary>
     Consistent,
 
     /// <summary>
-    /// The data could not be compared: the member did not respond, or the members had different compact revisions on every attempt.
+    /// The member's data could not be compared with the other members' data. Either the member did not respond, or the members reported
+    /// different compact revisions on every attempt.
     /// </summary>
     Unknown,
 
-    /// <summary>The data differs between members, and no majority shows which data is correct.</summary>
+    /// <summary>The members have different data, and the correct data is unknown because no majority of the members agrees.</summary>
     NoMajority,
 
-    /// <summary>The data differs from the majority of the members.</summary>
+    /// <summary>The member's data differs from the data that the majority of the members has.</summary>
     Inconsistent,
 }

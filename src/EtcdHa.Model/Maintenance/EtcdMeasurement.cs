@@ -7,8 +7,8 @@ public sealed record EtcdMeasurement : EtcdMemberResult
     public required EtcdMetric Metric { get; init; }
 
     /// <summary>
-    /// For a round-trip time metric, the other member to which the time was measured; empty for all other metrics. That member is
-    /// identified by its name, or by its member ID if its own metrics were not read.
+    /// The peer member to which this member's round-trip time was measured; empty if the metric is not a round-trip time. The value is the
+    /// peer's name, or the peer's member ID if the peer's own metrics were not read.
     /// </summary>
     public string Peer { get; init; } = "";
 

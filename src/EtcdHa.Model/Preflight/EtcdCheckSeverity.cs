@@ -1,7 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The severity of a finding, in increasing order. <c>Severity -ge 'Warning'</c> selects the findings that need attention.
+/// The severity of a check's result. The values are ordered from least to most severe, so the filter <c>Severity -ge 'Warning'</c> selects
+/// the results that need attention.
 /// </summary>
 public enum EtcdCheckSeverity
 {

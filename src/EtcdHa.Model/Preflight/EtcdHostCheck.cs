@@ -25,10 +25,11 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     public string Remedy { get; init; } = "";
 
     /// <summary>
-    /// The finding as a typed value, or null. The type depends on the check. Clock: a TimeSpan with the skew, positive if the host is
-    /// ahead. DiskLatency: a TimeSpan with the 99th percentile. DiskSpace: an Int64 with the free bytes. DataDirectory: an EtcdDataOwner.
-    /// Certificates: a DateTimeOffset with the earliest expiry. Port: an Int32 with the process ID. NodeName, CgroupVersion,
-    /// KubeletVersion, Kubeadm, ContainerRuntime, CgroupDriver, Image, SandboxImage, SecurityModule and Systemd: a String.
+    /// The value that the preflight check measured or found, for use in scripts; null if there is none. The type depends on the check. The
+    /// Clock check gives the clock skew as a TimeSpan, which is positive if the host is ahead. DiskLatency gives the 99th percentile as a
+    /// TimeSpan. DiskSpace gives the free bytes as an Int64. DataDirectory gives an EtcdDataOwner. Certificates gives the earliest expiry
+    /// as a DateTimeOffset. Port gives the ID of the process that uses the port, as an Int32. These checks give a String: NodeName,
+    /// CgroupVersion, KubeletVersion, Kubeadm, ContainerRuntime, CgroupDriver, Image, SandboxImage, SecurityModule and Systemd.
     /// </summary>
     public object? Value { get; init; }
 

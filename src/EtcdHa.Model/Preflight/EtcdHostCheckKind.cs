@@ -3,73 +3,75 @@ namespace EtcdHa;
 /// <summary>The preflight checks that <c>Test-EtcdHost</c> runs.</summary>
 public enum EtcdHostCheckKind
 {
-    /// <summary>The host is reachable over SSH, its host key is trusted, and the login succeeds.</summary>
+    /// <summary>Checks that the host is reachable over SSH, that its host key is trusted, and that the login succeeds.</summary>
     Ssh,
 
-    /// <summary>Commands can run as root without a prompt.</summary>
+    /// <summary>Checks that commands can run as root on the host without an interactive prompt.</summary>
     Sudo,
 
-    /// <summary>The host's shell can run scripts, and the required programs are installed.</summary>
+    /// <summary>Checks that the host's shell can run scripts, and that the programs that EtcdHa needs are installed.</summary>
     Shell,
 
-    /// <summary>systemd is process 1.</summary>
+    /// <summary>Checks that systemd is the host's init system (process ID 1).</summary>
     Systemd,
 
-    /// <summary>The member's address is assigned to the host.</summary>
+    /// <summary>Checks that the member's IP address is assigned to the host.</summary>
     Address,
 
-    /// <summary>The host's clock is close to the median clock of all hosts.</summary>
+    /// <summary>Checks that the host's time is close to the median time of all hosts.</summary>
     Clock,
 
-    /// <summary>Swap is off, or the kubelet is configured to start with swap on.</summary>
+    /// <summary>Checks that swap is off, or that the kubelet is configured to start with swap on.</summary>
     Swap,
 
-    /// <summary>The host name is a valid node name. The kubelet uses it in the name of the etcd pod.</summary>
+    /// <summary>
+    /// Checks that the host name is a valid Kubernetes node name. The kubelet uses the node name in the name of the etcd pod.
+    /// </summary>
     NodeName,
 
-    /// <summary>The host uses cgroup v2, which kubelet 1.35 and later require.</summary>
+    /// <summary>Checks that the host uses cgroup v2, which kubelet 1.35 and later require.</summary>
     CgroupVersion,
 
-    /// <summary>The inotify limits are high enough for the kubelet to watch files and cgroups.</summary>
+    /// <summary>Checks that the host's inotify limits are high enough for the kubelet to watch files and cgroups.</summary>
     Inotify,
 
-    /// <summary>The kubelet's systemd unit is usable.</summary>
+    /// <summary>Checks that the kubelet's systemd unit is usable.</summary>
     Kubelet,
 
-    /// <summary>The kubelet version is compatible with the topology's Kubernetes version.</summary>
+    /// <summary>Checks that the kubelet version is compatible with the topology's Kubernetes version.</summary>
     KubeletVersion,
 
-    /// <summary>kubeadm is installed on the host. Only <c>-Generator Kubeadm</c> needs it.</summary>
+    /// <summary>Checks that kubeadm is installed on the host. Only <c>-Generator Kubeadm</c> needs kubeadm.</summary>
     Kubeadm,
 
-    /// <summary>A container runtime is available to the kubelet.</summary>
+    /// <summary>Checks that a container runtime is available to the kubelet.</summary>
     ContainerRuntime,
 
-    /// <summary>The kubelet and the container runtime use the same cgroup driver.</summary>
+    /// <summary>Checks that the kubelet and the container runtime use the same cgroup driver.</summary>
     CgroupDriver,
 
-    /// <summary>The etcd image is in the container runtime's image store.</summary>
+    /// <summary>Checks that the etcd image is in the container runtime's image store.</summary>
     Image,
 
-    /// <summary>The pod sandbox (pause) image is in the container runtime's image store.</summary>
+    /// <summary>Checks that the pod sandbox (pause) image is in the container runtime's image store.</summary>
     SandboxImage,
 
     /// <summary>Checks that a port that etcd needs is free. If the port is in use, the check reports the process that uses it.</summary>
     Port,
 
-    /// <summary>This host can connect to a port of another member's host.</summary>
+    /// <summary>Checks that the host can connect to a port on another member's host.</summary>
     Reachability,
 
     /// <summary>Checks that the host has no etcd other than this member.</summary>
     OtherEtcd,
 
-    /// <summary>The host has enough free disk space and inodes.</summary>
+    /// <summary>Checks that the host has enough free disk space and inodes.</summary>
     DiskSpace,
 
-    /// <summary>Small writes are synced to disk fast enough.</summary>
+    /// <summary>Checks that the host syncs small writes to disk fast enough for etcd.</summary>
     DiskLatency,
 
-    /// <summary>Root can write to a path that the installation needs.</summary>
+    /// <summary>Checks that root can write to a path that the installation needs.</summary>
     WritablePath,
 
     /// <summary>Reports the state of SELinux or AppArmor on the host.</summary>
@@ -78,15 +80,21 @@ public enum EtcdHostCheckKind
     /// <summary>Reports whether etcd's data directory contains data, and which member that data belongs to.</summary>
     DataDirectory,
 
-    /// <summary>The member's existing certificates and keys are valid.</summary>
+    /// <summary>Checks that the member's existing certificates and private keys are valid.</summary>
     Certificates,
 
-    /// <summary>The member's existing manifest matches the topology.</summary>
+    /// <summary>Checks that the member's existing etcd manifest matches the topology.</summary>
     Manifest,
 
-    /// <summary>The manifest folder has no other files. The kubelet runs every manifest in the folder.</summary>
+    /// <summary>
+    /// Checks that the static pod manifest folder contains no files other than the etcd manifest, because the kubelet runs every manifest
+    /// in that folder.
+    /// </summary>
     ManifestFolder,
 
-    /// <summary>A summary row that stands for all checks that passed on a host. The row's Value is the number of passed checks.</summary>
+    /// <summary>
+    /// Marks a summary row instead of a single preflight check. The row replaces all checks that passed on a host, and its Value property
+    /// is the number of those checks.
+    /// </summary>
     Summary,
 }

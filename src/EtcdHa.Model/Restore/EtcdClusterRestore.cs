@@ -35,9 +35,9 @@ public sealed record EtcdClusterRestore : ICompactJson
     public ulong? RestoredTerm { get; init; }
 
     /// <summary>
-    /// The highest etcd revision that existed before the restore, either in the restore's source or in the data on a reachable host. If
-    /// this revision is higher than RestoredRevision, the newer writes exist only in the old data directories that the restore renamed. A
-    /// lost host may have had an even higher revision.
+    /// The highest etcd revision that is known to have existed before the restore. It was found in the restored data or in the old data on
+    /// a reachable host; an unreachable host may have had a higher revision. If this value exceeds RestoredRevision, the restored cluster
+    /// lacks some writes. Those writes exist only in the old data directories, which the restore renamed.
     /// </summary>
     public long NewestKnownRevision { get; init; }
 

@@ -4,8 +4,8 @@ namespace EtcdHa;
 public enum EtcdRecoveryMethod
 {
     /// <summary>
-    /// Start the members again: their hosts, their kubelets and etcd. This recovery method applies if the members' data may still be
-    /// intact.
+    /// Recover the cluster by starting the members' hosts, kubelets and etcd processes again. This method applies if the members' data may
+    /// still be intact.
     /// </summary>
     Start,
 

@@ -10,8 +10,8 @@ public sealed record EtcdRecoveryOption : ICompactJson
     public int? Number { get; init; }
 
     /// <summary>
-    /// An instruction that tells the operator what to do for this recovery option. Empty if the member data or snapshot that the option
-    /// needs is unusable.
+    /// The instructions for recovering the cluster with this option. Empty if the option is unavailable because it depends on an unusable
+    /// snapshot or on unusable member data.
     /// </summary>
     public string Description { get; init; } = "";
 

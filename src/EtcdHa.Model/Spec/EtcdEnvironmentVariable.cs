@@ -7,22 +7,24 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdEnvironmentVariable : ICompactJson
 {
-    /// <summary>Creates an empty variable. PowerShell needs this constructor to convert a hashtable.</summary>
+    /// <summary>
+    /// Creates an environment variable with an empty name and value. PowerShell needs this constructor to convert a hashtable to this type.
+    /// </summary>
     public EtcdEnvironmentVariable()
     {
     }
 
-    /// <summary>Creates a variable.</summary>
+    /// <summary>Creates an environment variable for the etcd container.</summary>
     /// <param name="name">The variable's name.</param>
-    /// <param name="value">The value; may be empty.</param>
+    /// <param name="value">The variable's value, which may be empty.</param>
     public EtcdEnvironmentVariable(string name, string value)
     {
         Name = name;
         Value = value;
     }
 
-    /// <summary>Creates a variable from <c>NAME=value</c>.</summary>
-    /// <param name="nameAndValue">The text; without <c>=</c> the value is empty.</param>
+    /// <summary>Creates an environment variable from text in the form <c>NAME=value</c>.</summary>
+    /// <param name="nameAndValue">The text to parse. If it contains no <c>=</c>, the variable gets an empty value.</param>
     public EtcdEnvironmentVariable(string nameAndValue)
     {
         var pair = new EtcdNameValue(nameAndValue);
@@ -30,15 +32,18 @@ public sealed record EtcdEnvironmentVariable : ICompactJson
         Value = pair.Value;
     }
 
-    /// <summary>The variable's name.</summary>
+    /// <summary>The name of the environment variable.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>The value; empty if <see cref="FieldPath"/> is set.</summary>
+    /// <summary>The value of the environment variable. Empty if the value comes from a pod field (see <see cref="FieldPath"/>).</summary>
     public string Value { get; init; } = "";
 
     /// <summary>The pod field that supplies the value (kubeadm's <c>valueFrom.fieldRef.fieldPath</c>), or null.</summary>
     public string? FieldPath { get; init => field = string.IsNullOrEmpty(value) ? null : value; }
 
-    /// <summary>Returns <c>NAME=value</c>, or <c>NAME=(status.podIP)</c> for a pod field.</summary>
+    /// <summary>
+    /// Returns the environment variable as <c>NAME=value</c>. If the value comes from a pod field, the field's path is shown in
+    /// parentheses, as in <c>NAME=(status.podIP)</c>.
+    /// </summary>
     public override string ToString() => FieldPath is null ? $"{Name}={Value}" : $"{Name}=({FieldPath})";
 }

@@ -31,7 +31,7 @@ public sealed record EtcdMember : ICompactJson
     /// <summary>The member's name (<c>--name</c>) and the node name in its certificates.</summary>
     public string Name { get; init; }
 
-    /// <summary>IPv4 or IPv6 address, in canonical form, without brackets.</summary>
+    /// <summary>The member's IPv4 or IPv6 address, in canonical form. An IPv6 address has no square brackets.</summary>
     public string Address { get; init; }
 
     /// <summary>
@@ -72,7 +72,7 @@ public sealed record EtcdMember : ICompactJson
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init => field = IndexedList.Of(value); }
         = IndexedList.Empty<EtcdEnvironmentVariable>();
 
-    /// <summary>Kubelet options of this member's host. Each option that is set replaces the topology's.</summary>
+    /// <summary>The kubelet options for this member's host. An option that is set here overrides the same option in the topology.</summary>
     public EtcdKubeletOptions Kubelet { get; init; } = new();
 
     private object?[] Values =>
@@ -85,7 +85,7 @@ public sealed record EtcdMember : ICompactJson
         ? Name.Equals(other.Name, StringComparison.OrdinalIgnoreCase)
         : Values.SequenceEqual(other.Values));
 
-    /// <summary>Returns the case-insensitive hash code of the name.</summary>
+    /// <summary>Returns a hash code of the member's name, ignoring case.</summary>
     public override int GetHashCode() => StringComparer.OrdinalIgnoreCase.GetHashCode(Name);
 
     /// <summary>Returns the member's name.</summary>

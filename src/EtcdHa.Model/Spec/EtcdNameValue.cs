@@ -6,8 +6,8 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdNameValue : ICompactJson
 {
-    /// <summary>Creates a pair.</summary>
-    /// <param name="name">The flag's name without dashes, or the variable's name.</param>
+    /// <summary>Creates an extra etcd argument or environment variable from its name and value.</summary>
+    /// <param name="name">The name of the etcd flag without leading dashes, or the name of the environment variable.</param>
     /// <param name="value">The value; may be empty.</param>
     public EtcdNameValue(string name, string value)
     {
@@ -15,8 +15,9 @@ public sealed record EtcdNameValue : ICompactJson
         Value = value;
     }
 
-    /// <summary>Creates a pair from <c>name=value</c>.</summary>
-    /// <param name="nameAndValue">The text; without <c>=</c> the value is empty.</param>
+    /// <summary>Creates an extra etcd argument or environment variable from a string of the form <c>name=value</c>.</summary>
+    /// <param name="nameAndValue">The string to parse. If it contains no <c>=</c>, the whole string is the name and the value is
+    /// empty.</param>
     public EtcdNameValue(string nameAndValue)
     {
         ArgumentNullException.ThrowIfNull(nameAndValue);

@@ -25,8 +25,9 @@ public abstract record EtcdSshOptions : ICompactJson
     public bool? IdentitiesOnly { get; init; }
 
     /// <summary>
-    /// The ssh-agent: the path of its socket or pipe, <c>none</c>, or <c>SSH_AUTH_SOCK</c> to read the path from that environment variable.
-    /// The default is <c>SSH_AUTH_SOCK</c>, and on Windows the pipe of the OpenSSH agent.
+    /// Which ssh-agent to use. Specify the path of the agent's socket or pipe, or <c>none</c> to use no agent. The value
+    /// <c>SSH_AUTH_SOCK</c> reads the path from the environment variable of that name, and is the default. On Windows, the pipe of the
+    /// OpenSSH agent is used by default if that variable is not set.
     /// </summary>
     public string? IdentityAgent { get; init; }
 
@@ -46,8 +47,9 @@ public abstract record EtcdSshOptions : ICompactJson
     public EtcdSudoMode? SudoMode { get; init; }
 
     /// <summary>
-    /// The jump hosts, starting with the first hop; empty for a direct connection. The default is ProxyJump from ssh_config. Jump hosts
-    /// inherit the topology's keys, known_hosts files and host key policy, but not its user or port.
+    /// The SSH jump hosts, in the order in which the connection passes through them; empty for a direct connection. The default is
+    /// ProxyJump from ssh_config. Jump hosts use the topology's SSH keys, known_hosts files and host key policy. They do not use the
+    /// topology's SSH user or port.
     /// </summary>
     public IReadOnlyList<EtcdSshTarget>? JumpHost { get; init => field = IndexedList.Of(value); }
 

@@ -3,9 +3,11 @@ using System.Security;
 
 namespace EtcdHa;
 
-/// <summary>Where and how a host is reached over SSH. Immutable. PowerShell converts a string <c>[user@]host[:port]</c>; an IPv6 address
-/// with a port is written <c>user@[fd00::6]:22</c>. A property left null takes its value from the topology's SSH settings, then from
-/// <c>~/.ssh/config</c>, then from OpenSSH's defaults.</summary>
+/// <summary>
+/// The address and settings for connecting to a host over SSH. The object is immutable. PowerShell converts a string of the form
+/// <c>[user@]host[:port]</c> to this type. Write an IPv6 address with a port as <c>user@[fd00::6]:22</c>. A property that is null takes its
+/// value from the topology's SSH settings, then from <c>~/.ssh/config</c>, then from OpenSSH's defaults.
+/// </summary>
 public sealed record EtcdSshTarget : EtcdSshOptions
 {
     /// <summary>The port sshd listens on when none is given.</summary>

@@ -2,7 +2,7 @@ namespace EtcdHa;
 
 /// <summary>
 /// The desired state of an etcd cluster: its members and their shared settings. <c>New-EtcdTopology</c> and <c>Import-EtcdTopology</c>
-/// create and validate a topology, and all later steps take it as input.
+/// create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.
 /// </summary>
 public sealed record EtcdTopology : ICompactJson
 {
@@ -70,7 +70,7 @@ public sealed record EtcdTopology : ICompactJson
     /// <summary>Validity of leaf certificates; kubeadm's default is 8760 h.</summary>
     public TimeSpan CertificateValidity { get; init; } = TimeSpan.FromHours(8760);
 
-    /// <summary>Validity of the CA; kubeadm's default is 87600 h.</summary>
+    /// <summary>How long the CA certificate is valid. kubeadm's default is 87600 hours (10 years).</summary>
     public TimeSpan CaCertificateValidity { get; init; } = TimeSpan.FromHours(87600);
 
     /// <summary>

@@ -9,7 +9,10 @@ public enum EtcdClusterState
     /// <summary>All members are healthy, the cluster tolerates another failure, and there are no other problems.</summary>
     Ok,
 
-    /// <summary>The cluster tolerates another failure but has a problem, which Reason describes.</summary>
+    /// <summary>
+    /// The cluster has a problem, but would keep its quorum if one more member failed. The Reason property of the cluster status describes
+    /// the problem.
+    /// </summary>
     Degraded,
 
     /// <summary>

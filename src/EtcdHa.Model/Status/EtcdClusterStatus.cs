@@ -6,7 +6,10 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The topology of the cluster.</summary>
     public EtcdTopology Topology => Quorum.Topology;
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. When you pipe this object to another cmdlet, the value binds to
+    /// -StagingPath.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>The name of the topology, or the member names if the topology has no name.</summary>
@@ -66,7 +69,7 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The active alarms, such as <c>NOSPACE</c>. The cluster rejects writes while an alarm is active.</summary>
     public IReadOnlyList<string> Alarms { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
-    /// <summary>Members that were added and do not vote yet, or have never started.</summary>
+    /// <summary>The members that have not finished joining the cluster: they do not vote yet, or have never started.</summary>
     public IReadOnlyList<string> PendingMembers { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>Descriptions of the cluster's problems, most severe first.</summary>
@@ -75,7 +78,9 @@ public sealed record EtcdClusterStatus : ICompactJson
     /// <summary>The descriptions of the cluster's problems, joined into one line; empty if the cluster has no problems.</summary>
     public string Reason => string.Join("; ", Problems);
 
-    /// <summary>Notes about what was not checked. A note does not change <see cref="State"/>.</summary>
+    /// <summary>
+    /// Notes about the parts of the cluster's status that were not checked. These notes do not affect <see cref="State"/>.
+    /// </summary>
     public IReadOnlyList<string> Notes { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>When the cluster was queried, in UTC.</summary>

@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>The etcdctl API version whose output a health report reproduces.</summary>
+/// <summary>The text format of a health report. Each format imitates etcdctl's health output for one etcd API version (v2 or v3).</summary>
 public enum EtcdHealthStyle
 {
     /// <summary>

@@ -15,7 +15,9 @@ public enum EtcdMemberState
     /// <summary>Stop-EtcdMember stopped the member. Its data is still on the host.</summary>
     Stopped,
 
-    /// <summary>The join is incomplete: the member is in the member list, but its host is not configured to start it.</summary>
+    /// <summary>
+    /// The member has not finished joining the cluster: it is in etcd's member list, but its host is not configured to start etcd.
+    /// </summary>
     NotStarted,
 
     /// <summary>
@@ -26,7 +28,7 @@ public enum EtcdMemberState
     /// <summary>The member has its data but is unhealthy.</summary>
     Down,
 
-    /// <summary>The member's data is missing, is damaged, or belongs to another member. The member cannot rejoin with this data.</summary>
+    /// <summary>The member cannot rejoin the cluster, because its etcd data is missing, is damaged, or belongs to another member.</summary>
     DataLost,
 
     /// <summary>

@@ -3,7 +3,10 @@ namespace EtcdHa;
 /// <summary>The result of checking a host key against known_hosts or the pinned fingerprint.</summary>
 public enum EtcdSshHostKeyStatus
 {
-    /// <summary>The key is in known_hosts or matches the pinned fingerprint, or the host certificate is valid.</summary>
+    /// <summary>
+    /// The host is trusted. Its key is in known_hosts or matches the pinned fingerprint, or the host presented a valid SSH host
+    /// certificate.
+    /// </summary>
     Known,
 
     /// <summary>known_hosts has no key of this type for the host, or the CA of the host certificate is not trusted for the host.</summary>
@@ -15,7 +18,10 @@ public enum EtcdSshHostKeyStatus
     /// <summary>known_hosts marks the key, or the CA of the host certificate, as revoked.</summary>
     Revoked,
 
-    /// <summary>The host certificate has a trusted CA but is invalid. <see cref="EtcdSshHostKey.Problem"/> gives the reason.</summary>
+    /// <summary>
+    /// The host presented an SSH host certificate that is from a trusted CA but is invalid. <see cref="EtcdSshHostKey.Problem"/> gives the
+    /// reason.
+    /// </summary>
     Invalid,
 }
 
@@ -31,7 +37,10 @@ public sealed record EtcdSshHostKey : ICompactJson
     /// <summary>sshd's port.</summary>
     public required int Port { get; init; }
 
-    /// <summary>The key's type, such as <c>ssh-ed25519</c>, or a certificate's, such as <c>ssh-ed25519-cert-v01@openssh.com</c>.</summary>
+    /// <summary>
+    /// The type of the SSH host key, such as <c>ssh-ed25519</c>. If the host presented an SSH certificate, this is the certificate type,
+    /// such as <c>ssh-ed25519-cert-v01@openssh.com</c>.
+    /// </summary>
     public required string Type { get; init; }
 
     /// <summary>
@@ -50,24 +59,36 @@ public sealed record EtcdSshHostKey : ICompactJson
     public string? KnownHostsLocation { get; init; }
 
     /// <summary>
-    /// The line to add to known_hosts after the fingerprint has been verified. For a certificate, the line trusts the certificate's CA for
-    /// this host.
+    /// The line that you can add to known_hosts to trust this host. Verify the fingerprint first. If the host presented an SSH certificate,
+    /// the line trusts the certificate's CA for this host.
     /// </summary>
     public required string KnownHostsLine { get; init; }
 
-    /// <summary>The fingerprint of the certificate's CA, <c>SHA256:…</c>; null for a plain key.</summary>
+    /// <summary>
+    /// The fingerprint (<c>SHA256:…</c>) of the CA that signed the SSH host certificate; null if the host presented a key without a
+    /// certificate.
+    /// </summary>
     public string? CaFingerprint { get; init; }
 
-    /// <summary>The host name patterns that the certificate is valid for; null for a plain key.</summary>
+    /// <summary>
+    /// The host name patterns for which the SSH host certificate is valid; null if the host presented a key without a certificate.
+    /// </summary>
     public IReadOnlyList<string>? Principals { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>When the certificate becomes valid; null for a plain key or a certificate without a start time.</summary>
+    /// <summary>
+    /// The time at which the SSH host certificate becomes valid. Null if the certificate has no start time, or if the host presented no
+    /// certificate.
+    /// </summary>
     public DateTimeOffset? ValidAfter { get; init; }
 
-    /// <summary>When the certificate expires; null for a plain key or a certificate that never expires.</summary>
+    /// <summary>
+    /// The time at which the SSH host certificate expires. Null if the certificate never expires, or if the host presented no certificate.
+    /// </summary>
     public DateTimeOffset? ValidBefore { get; init; }
 
-    /// <summary>Why the certificate is invalid; null for a valid certificate or a plain key.</summary>
+    /// <summary>
+    /// The reason why the SSH host certificate is invalid. Null if the certificate is valid, or if the host presented no certificate.
+    /// </summary>
     public string? Problem { get; init; }
 
     /// <summary>Returns the host, key type and fingerprint.</summary>

@@ -27,10 +27,14 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     /// <summary>Runs <c>EndProcessingAsync</c>.</summary>
     protected override void EndProcessing() => Run(EndProcessingAsync);
 
-    /// <summary>Cancels the work without waiting. PowerShell calls this method on another thread after Ctrl+C.</summary>
+    /// <summary>
+    /// Cancels the cmdlet's asynchronous code, and returns without waiting for that code to end. PowerShell calls this method on another
+    /// thread after Ctrl+C.
+    /// </summary>
     protected override void StopProcessing()
     {
-        // Mark the cmdlet as stopped before cancelling its asynchronous code. Otherwise the cancellation would be reported as a failure.
+        // Mark the cmdlet as stopped first, and only then cancel its asynchronous code. In the opposite order, the cancellation would be
+        // reported as a failure.
         _stop.Cancel();
 
         // Cancel asynchronously, so that a hanging cancellation callback cannot block Ctrl+C.
@@ -57,14 +61,14 @@ public abstract class AsyncCmdlet : PSCmdlet, IDisposable
     private protected virtual Task EndProcessingAsync(IPipeline pipeline, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
-    /// Whether -WhatIf or <c>$WhatIfPreference</c> is set. Use it for actions that do not call ShouldProcess. Read it only on the pipeline
-    /// thread.
+    /// Whether -WhatIf or <c>$WhatIfPreference</c> is set. Check this property before an action that does not call ShouldProcess. Read this
+    /// property only on PowerShell's pipeline thread.
     /// </summary>
     private protected bool IsWhatIf => MyInvocation.BoundParameters.TryGetValue("WhatIf", out object? given)
         ? LanguagePrimitives.IsTrue(given) : LanguagePrimitives.IsTrue(GetVariableValue("WhatIfPreference"));
 
-    // Prompts the user for a secret. Returns null if PowerShell is not interactive. A non-interactive PowerShell host either has no user
-    // interface, or throws one of the exceptions that this method catches.
+    // Prompts the user for a secret. Returns null if the PowerShell session is not interactive. In such a session, Host.UI is null or the
+    // prompt throws an exception, and this method handles both cases.
     internal SecureString? PromptForSecret(string question)
     {
         try

@@ -3,8 +3,8 @@ using EtcdHa.Errors;
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Runs the same work on many hosts in parallel and writes the output objects in the order of the hosts. A failed host causes a
-/// non-terminating error that names the host, and the other hosts continue.
+/// Runs a callback for many hosts in parallel, and writes the results to the pipeline in the order in which the hosts were given. If the
+/// callback fails for a host, a non-terminating error names that host, and the other hosts are still processed.
 /// </summary>
 internal static class HostFanOut
 {

@@ -51,8 +51,8 @@ internal sealed class HostProgress(IPipeline pipeline, string activity, int coun
         }
     }
 
-    // Writes the overall progress bar. Its total grows if the cmdlet works on more hosts than expected. For example, removing one member
-    // also inspects the hosts of the other members.
+    // Writes the overall progress bar, which counts the finished hosts. The total number of hosts is raised if the cmdlet works on more
+    // hosts than expected. For example, a cmdlet that removes one member also inspects the hosts of the other members.
     private void WriteParent()
     {
         int all = Math.Max(count, _started);

@@ -12,7 +12,7 @@ internal interface IPipeline
     /// <summary>Writes one object. A collection is not enumerated.</summary>
     void WriteObject(object? value);
 
-    /// <summary>Writes objects one by one.</summary>
+    /// <summary>Writes each of the given objects to the PowerShell pipeline separately.</summary>
     void WriteObjects(IEnumerable<object> values)
     {
         foreach (object value in values)
@@ -38,7 +38,9 @@ internal interface IPipeline
     /// <inheritdoc cref="Cmdlet.WriteInformation(InformationRecord)"/>
     void WriteInformation(InformationRecord record);
 
-    /// <summary>Writes progress. Activities that are still open when the command ends are completed automatically.</summary>
+    /// <summary>
+    /// Shows or updates a PowerShell progress bar. Progress bars that are still shown when the cmdlet ends are closed automatically.
+    /// </summary>
     void WriteProgress(ProgressRecord record);
 
     /// <summary>Calls ShouldProcess on the pipeline thread, for -WhatIf and -Confirm.</summary>

@@ -10,7 +10,10 @@ internal sealed class OrderedRows(IPipeline pipeline, int hosts)
     private readonly bool[] _ended = new bool[hosts];
     private int _turn;
 
-    /// <summary>Writes a host's output object to the pipeline, or buffers the object until all earlier hosts are done.</summary>
+    /// <summary>
+    /// Writes an output object for one host to the pipeline. To keep the output in host order, the object is buffered if an earlier host in
+    /// the cmdlet's host list is not done yet.
+    /// </summary>
     /// <param name="host">The position of the host in the cmdlet's list of hosts.</param>
     public void Write(int host, object row)
     {
@@ -28,8 +31,8 @@ internal sealed class OrderedRows(IPipeline pipeline, int hosts)
     }
 
     /// <summary>
-    /// Records that a host will produce no more output. Output is written in host order, so this call may also write the buffered output of
-    /// the following hosts to the pipeline.
+    /// Marks a host as done, which means that it will produce no more output. Output of later hosts that was buffered while waiting for
+    /// this host is then written to the pipeline.
     /// </summary>
     public void End(int host)
     {

@@ -155,8 +155,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         // Run continuations asynchronously. Without this option, the code that awaits this task would resume on PowerShell's pipeline
         // thread.
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        // If the cmdlet is cancelled, cancel this task too. The pipeline thread will no longer run the queued call, so the task would never
-        // complete.
+        // If the cmdlet is cancelled, also cancel the task that waits for the result of the queued PowerShell call. The pipeline thread no
+        // longer runs queued calls after a cancellation, so the task would otherwise never complete.
         CancellationTokenRegistration registration = work.Token.Register(() => answer.TrySetCanceled(work.Token));
         Post(() =>
         {

@@ -5,9 +5,9 @@ using EtcdHa.Core.Transport.Ssh.Connections;
 namespace EtcdHa.Async;
 
 /// <summary>
-/// The SSH connections that the cmdlets of a pipeline share, including nested pipelines. PowerShell begins all cmdlets before it processes
-/// input, and always disposes them when the pipeline ends. Each cmdlet takes a lease in BeginProcessing and returns it in Dispose, so the
-/// connections last exactly as long as the pipeline.
+/// The SSH connections that all cmdlets of a PowerShell pipeline share, including the cmdlets of nested pipelines. Each cmdlet takes a
+/// lease on the connections in BeginProcessing, and returns the lease in Dispose. PowerShell calls BeginProcessing on all cmdlets before it
+/// processes any input, and calls Dispose when the pipeline ends. The connections therefore stay open until the pipeline ends.
 /// </summary>
 internal static class RunspaceConnections
 {

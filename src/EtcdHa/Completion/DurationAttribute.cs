@@ -21,7 +21,9 @@ public sealed class DurationAttribute(int minimumSeconds, int maximumSeconds) : 
 
     private protected override bool BareIsSeconds => true;
 
-    /// <summary>Converts the argument to a <see cref="TimeSpan"/> and checks its range.</summary>
+    /// <summary>
+    /// Converts a cmdlet parameter's value to a <see cref="TimeSpan"/>, and checks that the duration is in the allowed range.
+    /// </summary>
     /// <exception cref="ArgumentTransformationMetadataException">The argument is not a duration, or is out of range.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {

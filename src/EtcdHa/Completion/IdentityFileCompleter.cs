@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Config;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes the private key files in <c>~/.ssh</c> that have a matching .pub file.</summary>
+/// <summary>Provides tab completion for SSH private key files. Suggests each file in <c>~/.ssh</c> that has a matching .pub file.</summary>
 public sealed class IdentityFileCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

@@ -5,8 +5,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Completes the etcd image tags that kubeadm has used, newest first. With -KubernetesVersion, offers only the tags for that Kubernetes
-/// minor version.
+/// Provides tab completion for etcd image tags. It offers the tags that kubeadm has used by default, newest first. If -KubernetesVersion is
+/// specified, kubeadm's tags are limited to those for that Kubernetes minor version.
 /// </summary>
 public sealed class ImageTagCompleter : ValueCompleter
 {

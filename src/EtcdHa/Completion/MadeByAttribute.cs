@@ -11,14 +11,17 @@ namespace EtcdHa.Completion;
 public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribute
 {
     /// <summary>
-    /// Converts each hashtable in the argument to an object, by passing its entries to the cmdlet that this attribute names. Other
-    /// arguments are left for PowerShell to convert.
+    /// Converts each hashtable in a parameter's value to an object. The object is created by the cmdlet that this attribute names, such as
+    /// New-EtcdMember, with the hashtable's entries as arguments. Values that are not hashtables are left for PowerShell to convert.
     /// </summary>
     /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the parameters.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 
-    /// <summary>Runs a cmdlet with a hashtable of parameters or a piped object, and returns its result.</summary>
+    /// <summary>
+    /// Runs the given cmdlet and returns its output. The cmdlet receives the entries of <paramref name="parameters"/> as arguments, or
+    /// <paramref name="input"/> as pipeline input.
+    /// </summary>
     /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the input.</exception>
     internal static object Create(Type cmdlet, IDictionary parameters, object? input = null)
     {

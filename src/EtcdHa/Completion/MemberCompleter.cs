@@ -35,8 +35,8 @@ public sealed class MemberCompleter : ValueCompleter
 
     private static string Location => (string)Evaluate("(Get-Location -PSProvider FileSystem).ProviderPath", "")!;
 
-    // For tab completion, finds the topology in the first element of the pipeline, as in "$topology | …" or "Import-EtcdTopology
-    // ./etcd.yaml | …".
+    // Finds the topology whose member names tab completion should offer. The topology comes from the first element of the pipeline, which
+    // is a variable or a call of Import-EtcdTopology.
     private static object? First(CommandAst command) => (command.Parent as PipelineAst)?.PipelineElements[0] switch
     {
         CommandExpressionAst { Expression: VariableExpressionAst variable }

@@ -22,7 +22,10 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 
-    /// <summary>Returns the validation error if the member is a placeholder for an invalid input row; null for a valid member.</summary>
+    /// <summary>
+    /// Returns the validation error of the input row, such as a CSV row, from which the given member object was created. Returns null if
+    /// the row was valid.
+    /// </summary>
     internal static Exception? RefusalOf(EtcdMember member) => Refused.TryGetValue(member, out Exception? refusal) ? refusal : null;
 
     private static object? Convert(object? item)

@@ -4,8 +4,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Lets an <see cref="EtcdTopology"/> parameter accept the path of a topology file. Reports a helpful error for a deserialized object from
-/// Export-Clixml, a job or remoting.
+/// Lets an <see cref="EtcdTopology"/> parameter accept the path of a topology file. The attribute also rejects, with an explanation, an
+/// object that PowerShell has deserialized, such as the output of Import-Clixml, a job or a remote session.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class TopologyTransformationAttribute : ArgumentTransformationAttribute
@@ -21,8 +21,8 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     public bool SharesPosition { get; set; }
 
     /// <summary>
-    /// Whether the cmdlet's first positional argument can be either a topology file or a YAML output file. Both have the extension .yaml,
-    /// so the file is treated as a topology only if it contains one.
+    /// Whether the cmdlet's first positional argument can be either a topology file or a YAML output file. The extension .yaml does not
+    /// tell these two kinds of file apart. The argument is therefore treated as a topology file only if the file's content is a topology.
     /// </summary>
     public bool OtherIsYamlFile { get; set; }
 

@@ -21,7 +21,7 @@ public abstract class ValueCompleter : IArgumentCompleter
     }
 
     /// <summary>
-    /// Converts the text that the user has typed into the format of the completion values, so that the two can be compared.
+    /// Normalizes the partial argument that the user has typed, so that it can be compared with the tab completion values.
     /// </summary>
     private protected virtual string Typed(string word) => word;
 

@@ -8,8 +8,8 @@ internal static class ErrorScopes
     /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
     public static void Terminate(this Cmdlet cmdlet, ErrorRecord error)
     {
-        // With -ErrorAction Stop, report the error with WriteError, which makes PowerShell stop the whole script. ThrowTerminatingError
-        // would ignore -ErrorAction Stop and end only the current statement.
+        // If the user passed -ErrorAction Stop, call WriteError, because PowerShell then stops the whole script. Calling only
+        // ThrowTerminatingError would end just the current statement, despite -ErrorAction Stop.
         if (cmdlet is PSCmdlet command && command.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction") is ActionPreference.Stop)
         {
             cmdlet.WriteError(error);

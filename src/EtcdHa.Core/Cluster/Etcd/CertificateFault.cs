@@ -79,7 +79,8 @@ internal static class CertificateFault
             return $"is not signed by the etcd CA (its issuer is {chain.ChainElements[0].Certificate.Issuer})";
         }
 
-        // .NET does not check the validity period of the last certificate in a chain unless that certificate is self-signed.
+        // Check the validity periods of the certificates here, because .NET's chain validation has a gap: it checks the validity period of
+        // the last certificate in a chain only if that certificate is self-signed.
         if (ValidityProblem(certificates, now.UtcDateTime) is { } outOfTime)
         {
             return outOfTime;
@@ -96,7 +97,8 @@ internal static class CertificateFault
     private static X509ChainStatusFlags Flags(IEnumerable<X509ChainStatus> statuses)
         => statuses.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
 
-    // X509Certificate.Equals compares only the issuer and the serial number, which anybody can copy into a certificate.
+    // Checks whether the certificate is one of the trusted certificates, by comparing all of its bytes. X509Certificate.Equals would be
+    // unsafe: it compares only the issuer and the serial number, which an attacker can copy into a forged certificate.
     private static bool IsTrusted(X509Certificate2 certificate, X509Certificate2Collection trust)
         => trust.Any(trusted => trusted.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span));
 

@@ -22,7 +22,10 @@ internal static partial class ConnectionFault
         _ => $"{TooLate} (looking up {host})",
     };
 
-    /// <summary>Describes a failed TCP connection. An error from an SSH tunnel keeps its own message.</summary>
+    /// <summary>
+    /// Returns the error text for a failed TCP connection to an etcd member. If the error comes from an SSH tunnel, the error's own message
+    /// is returned unchanged.
+    /// </summary>
     public static string OfDial(Exception error, string host, int port)
     {
         string address = host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : $"{host}:{port}";
@@ -82,8 +85,9 @@ internal static partial class ConnectionFault
         { Alert: TlsAlert.HandshakeFailure, HasClientAnswered: true } => TlsFailure.CertificateRefused,
         { Alert: not (null or TlsAlert.CloseNotify) } => TlsFailure.OtherAlert,
 
-        // The server sent an encrypted TLS alert, whose reason cannot be read. The client has already sent its handshake reply, so the only
-        // check left for the server was the client certificate. Conclude that the server refused that certificate.
+        // The server sent an encrypted TLS alert, so the alert's reason cannot be read. The alert came after the client had sent its part
+        // of the handshake. At that point, the server has only the client certificate left to check, so report that the server refused that
+        // certificate.
         { EndsWithEncryptedAlert: true, HasClientAnswered: true } when error is not null => TlsFailure.CertificateRefused,
         _ when error is null || records.IsClosed || records.Alert == TlsAlert.CloseNotify
             => records.HasClientAnswered ? TlsFailure.ClosedAfterCertificate : TlsFailure.Closed,

@@ -12,11 +12,14 @@ internal sealed class EtcdClientCredentials : IDisposable
 {
     private readonly X509Certificate2Collection _clientChain = [];
 
-    /// <param name="caPem">The etcd CA in PEM format, or several during a CA rotation. Each is a trust anchor, as in etcd.</param>
+    /// <summary>Loads an etcd client certificate, its private key and the CAs to trust.</summary>
+    /// <param name="caPem">The etcd CA certificate in PEM format, or several CA certificates during a CA rotation. All of them are trusted,
+    /// as in etcd.</param>
     /// <param name="certificatePem">The client certificate in PEM format, optionally followed by intermediate CAs.</param>
     /// <param name="keyPem">The unencrypted private key in PEM format (PKCS#8, PKCS#1 or SEC 1). The caller may clear it later.</param>
     /// <exception cref="EtcdCertificateException"><c>EtcdCaCertificateInvalid</c>, <c>EtcdClientCertificateInvalid</c>,
-    /// <c>EtcdClientKeyInvalid</c>: the PEM text is invalid. <c>ClientKeyLoadFailed</c>: the operating system failed.</exception>
+    /// <c>EtcdClientKeyInvalid</c>: the PEM text is invalid. <c>ClientKeyLoadFailed</c>: the key is valid, but the operating system could
+    /// not load it.</exception>
     public EtcdClientCredentials(string caPem, string certificatePem, ReadOnlySpan<char> keyPem)
     {
         Trust = ReadAll(caPem, EtcdError.EtcdCaCertificateInvalid);

@@ -57,6 +57,7 @@ internal sealed partial class EtcdConnection : IDisposable
     /// <summary>The expiry time of the member's server certificate.</summary>
     public DateTimeOffset? CertificateNotAfter => (_stream.RemoteCertificate as X509Certificate2)?.NotAfter.ToUniversalTime();
 
+    /// <summary>Opens an HTTP/2 connection over TLS to an etcd member.</summary>
     /// <exception cref="EtcdConnectionException">The connection failed, or <paramref name="cancellation"/> was canceled while
     /// connecting.</exception>
     public static async Task<EtcdConnection> OpenAsync(
@@ -167,8 +168,7 @@ internal sealed partial class EtcdConnection : IDisposable
     [GeneratedRegex("\"cmdline\": *\\[\"(.*)\"\\]", RegexOptions.CultureInvariant)]
     private static partial Regex CommandLine();
 
-    // Connects to a member and waits until the member sends its first byte. If the request argument is not empty, those bytes are sent
-    // before the wait.
+    // Connects to a member, sends the given request bytes if there are any, and waits for the first byte from the member.
     private static async Task RequireAnswerAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, byte[] request,
         CancellationToken cancellation)
@@ -229,6 +229,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
+    /// <summary>Opens a TCP connection to an etcd endpoint, either directly or through an SSH tunnel.</summary>
     /// <exception cref="EtcdConnectionException">The endpoint is unreachable.</exception>
     internal static async Task<Stream> DialAsync(EtcdEndpoint endpoint, CancellationToken cancellation)
     {
@@ -281,8 +282,8 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Gives the already open TLS stream to .NET's HTTP handler when the handler asks for a connection. Every later call fails, so the
-    /// handler cannot reconnect after the connection is lost.
+    /// Gives the already open TLS stream to .NET's HTTP handler when the handler asks for a connection. Only the first call of this method
+    /// succeeds, so the handler cannot reconnect after the connection is lost.
     /// </summary>
     private ValueTask<Stream> TakeStream() => Interlocked.Exchange(ref _handedOut, 1) == 0
         ? ValueTask.FromResult<Stream>(_stream)

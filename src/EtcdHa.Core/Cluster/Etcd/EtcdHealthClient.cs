@@ -12,7 +12,9 @@ namespace EtcdHa.Core.Cluster.Etcd;
 /// <param name="clock">The clock for the command timeout; null for the system clock.</param>
 internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealthClient
 {
-    /// <summary>etcdctl's <c>--command-timeout</c>: 5 s.</summary>
+    /// <summary>
+    /// The default timeout of a request to etcd: 5 seconds, the same as the default of etcdctl's <c>--command-timeout</c>.
+    /// </summary>
     public static readonly TimeSpan DefaultCommandTimeout = TimeSpan.FromSeconds(5);
 
     private const string NoLeader = "etcdserver: no leader";
@@ -187,8 +189,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Performs the health check's linearizable read of the key "health". The request asks only for a count, so it never fetches a user's
-    /// value. The read is retried during a leader election. On a learner, a serializable read is used instead.
+    /// Checks a member's health with a linearizable read of the etcd key "health". The read asks only for the number of matching keys, so
+    /// it never fetches a value that a user stored. The read is retried during a leader election. On a learner, a serializable read is used
+    /// instead.
     /// </summary>
     private static async Task<ReadOutcome> ReadAsync(EtcdConnection connection, long start, CancellationToken cancellation)
     {
@@ -258,7 +261,8 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         }
     }
 
-    // A server that does not implement the alarm API is treated as having no alarms.
+    // Adds the cluster's active etcd alarms to a member's health check result. If the member does not implement etcd's alarm API, the
+    // cluster is treated as having no alarms.
     private static async Task<EtcdEndpointHealth> WithAlarmsAsync(
         EtcdEndpointHealth row, EtcdConnection connection, CancellationToken limit, CancellationToken cancellation)
     {
@@ -289,7 +293,7 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
         return await EtcdConnection.FindRefusalAsync(endpoint, credentials, attemptLimit.Token);
     }
 
-    // Only transport errors have a DebugException. Errors that the server returns have none.
+    // Whether a gRPC error was caused by the network connection rather than returned by etcd. Only connection errors have a DebugException.
     private static bool IsTransport(RpcException error) => error.Status.DebugException is not null;
 
     private static bool IsElection(RpcException error) => error.StatusCode == StatusCode.Unavailable

@@ -18,7 +18,10 @@ internal static class EtcdHealthText
         ? $"{row.Endpoint} is healthy: successfully committed proposal: took = {Duration(row.Took)}"
         : $"{row.Endpoint} is unhealthy: failed to commit proposal: {Error(row)}";
 
-    /// <summary>Returns the error as etcdctl prints it, with a trailing space after a list of alarms.</summary>
+    /// <summary>
+    /// Returns the error text of an endpoint's health result as etcdctl prints it. If the text is a list of alarms, it ends with a space,
+    /// as in etcdctl.
+    /// </summary>
     internal static string Error(EtcdEndpointHealth row) =>
         row.Error.StartsWith(ActiveAlarms, StringComparison.Ordinal) ? row.Error.TrimEnd() + ' ' : row.Error;
 
@@ -63,7 +66,10 @@ internal static class EtcdHealthText
         return $"{number} {SizeUnits[unit]}";
     }
 
-    /// <summary>Returns the name of an alarm type number in etcd's protocol; UNKNOWN for a number that etcdctl does not know.</summary>
+    /// <summary>
+    /// Converts an alarm type from its number in etcd's protocol to its name, such as NOSPACE. Returns UNKNOWN if etcdctl has no name for
+    /// the number.
+    /// </summary>
     internal static string Alarm(int type) => type switch
     {
         1 => "NOSPACE",

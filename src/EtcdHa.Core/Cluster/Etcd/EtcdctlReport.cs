@@ -85,9 +85,9 @@ internal static class EtcdctlReport
         }
     }
 
-    // Returns the member ID to print in the health output. An unreachable member does not report its ID, so the ID that it got when the
-    // cluster was created is computed from the topology. (etcdctl asks the other members instead.) If the ID cannot be computed, returns
-    // the member name or "unknown".
+    // Returns the member ID to print in the health output. An unreachable member cannot report its ID. etcdctl would ask the other members,
+    // but this method computes the ID from the topology, as etcd does for a new cluster. If the ID cannot be computed, returns the member
+    // name or "unknown".
     private static string MemberId(EtcdEndpointHealth row) => row.MemberId
         ?? (row is { Topology: { } topology, Member: { } member } && EtcdIds.AreKnown(topology)
             ? EtcdIds.Hex(EtcdIds.MemberId(topology, member))

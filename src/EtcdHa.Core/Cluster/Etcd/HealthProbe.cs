@@ -55,8 +55,8 @@ internal sealed class HealthProbe(
         EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no https client URL");
         foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
         {
-            // Query the member's client URL through the SSH tunnels of all hosts in parallel, so that one unresponsive host causes no
-            // delay. Return the first response that has the expected member ID.
+            // Query the member's client URL once through each host's SSH tunnel. Send the queries in parallel, so that an unresponsive host
+            // causes no delay. Return the first response that contains this member's ID.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
             List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)

@@ -8,9 +8,11 @@ internal sealed class MetricsPage
     private readonly Dictionary<string, double> _values = new(StringComparer.Ordinal);
     private readonly MetricsPage? _earlier;
 
+    /// <summary>Parses one scrape of an etcd member's Prometheus metrics.</summary>
     /// <param name="text">The metrics text.</param>
     /// <param name="at">The time of the scrape, by the host's clock.</param>
-    /// <param name="earlier">An earlier scrape of the same process, as the baseline for counters; null to count from process start.</param>
+    /// <param name="earlier">An earlier scrape of the same etcd process. Counters are measured from that scrape; if null, they are measured
+    /// from the start of the process.</param>
     public MetricsPage(string text, DateTimeOffset at, MetricsPage? earlier = null)
     {
         foreach (string line in text.Split('\n').Where(line => line.Length > 0 && line[0] != '#'))
@@ -31,8 +33,9 @@ internal sealed class MetricsPage
     private DateTimeOffset At { get; }
 
     /// <summary>
-    /// The length of time over which etcd's counter metrics were accumulated: since the earlier scrape, or since etcd started if there is
-    /// no earlier scrape. Null if etcd's start time is needed but etcd does not report it.
+    /// The period that the counter values on this metrics page cover. If this page was created with an earlier scrape as its baseline, the
+    /// period starts at that scrape. Without a baseline, the period starts when etcd started, and is null if etcd does not report its start
+    /// time.
     /// </summary>
     public TimeSpan? CountedPeriod => _earlier is not null ? At - _earlier.At
         : Gauge(StartTime) is { } start ? At - DateTimeOffset.UnixEpoch.AddSeconds(start)
@@ -55,10 +58,11 @@ internal sealed class MetricsPage
     }
 
     /// <summary>
-    ///  Returns the 99th percentile of a histogram in seconds, like Prometheus' histogram_quantile; null if there are no samples.
+    /// Returns the 99th percentile, in seconds, of a histogram metric; null if the histogram has no samples. The value is computed like
+    /// Prometheus' histogram_quantile.
     /// </summary>
-    /// <param name="label">The label that selects one series of the histogram, written as it appears before the <c>le</c> label, including
-    /// the comma: <c>To="1234",</c>. Empty if the histogram has no such label.</param>
+    /// <param name="label">The label that selects one series of the histogram, followed by a comma, such as <c>To="1234",</c>. Empty if the
+    /// histogram has no label except <c>le</c>.</param>
     public double? Percentile99(string histogram, string label = "")
     {
         string start = $"{histogram}_bucket{{{label}le=\"";

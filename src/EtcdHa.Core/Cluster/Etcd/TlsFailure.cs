@@ -13,9 +13,9 @@ internal enum TlsFailure
     CertificateRefused,
 
     /// <summary>
-    /// The server disconnected without a TLS alert after it received the client certificate. This counts as a refusal of the certificate,
-    /// because a connection reset can discard the alert. etcd also sends no alert when a peer certificate does not match the client's
-    /// address.
+    /// The server disconnected without a TLS alert after it received the client certificate. EtcdHa treats this as a rejection of the
+    /// certificate, for two reasons. The server may have sent an alert that was lost when the connection was reset. Also, etcd sends no
+    /// alert when it rejects a peer certificate that does not match the client's IP address.
     /// </summary>
     ClosedAfterCertificate,
 
@@ -25,6 +25,6 @@ internal enum TlsFailure
     /// <summary>The server disconnected before it received the client certificate.</summary>
     Closed,
 
-    /// <summary>The TLS library of this computer failed, and the server reported no error.</summary>
+    /// <summary>The TLS connection failed because of an error in the workstation's TLS library. The server reported no error.</summary>
     Local,
 }

@@ -27,7 +27,7 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
     /// <summary>True if the server's first bytes are not a TLS record.</summary>
     public bool IsNotTls { get; private set; }
 
-    /// <summary>The last unencrypted alert from the server, or null.</summary>
+    /// <summary>The last unencrypted TLS alert that the server sent; null if the server sent none.</summary>
     public TlsAlert? Alert { get; private set; }
 
     /// <summary>

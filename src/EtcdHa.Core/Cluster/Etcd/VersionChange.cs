@@ -29,8 +29,11 @@ internal static class VersionChange
     public static EtcdCall<bool> ValidateDowngrade(string target)
         => Downgrade(DowngradeRequest.Types.DowngradeAction.Validate, target);
 
-    /// <summary>Enables a downgrade: the cluster lowers its cluster version and migrates its data to the older version.</summary>
-    /// <param name="target">The version, as for <see cref="ValidateDowngrade"/>; null cancels the downgrade.</param>
+    /// <summary>
+    /// Enables or cancels an etcd downgrade. When a downgrade is enabled, etcd lowers its cluster version and migrates its data to the
+    /// format of the older etcd version.
+    /// </summary>
+    /// <param name="target">The etcd minor version to downgrade to, such as <c>3.5</c>. Null cancels the downgrade.</param>
     public static EtcdCall<bool> SetDowngrade(string? target) => Downgrade(
         target is null ? DowngradeRequest.Types.DowngradeAction.Cancel : DowngradeRequest.Types.DowngradeAction.Enable, target ?? "");
 

@@ -28,8 +28,8 @@ internal sealed class ClusterObserver(
     public void Reset() => _last = null;
 
     /// <summary>
-    /// Records that EtcdHa has requested a leadership transfer, so that the resulting new Raft term does not count as a sign of an unstable
-    /// cluster.
+    /// Remembers that EtcdHa has requested a leadership transfer. The transfer starts a new Raft term, which would otherwise be mistaken
+    /// for a sign of an unstable cluster.
     /// </summary>
     public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
 

@@ -36,8 +36,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     public static HostQuery<string> Query { get; } = new(Script, answer => answer.Value("back-off") ?? "");
 
     /// <summary>
-    /// Records that a member is being started again, so that its next CrashLoopBackOff may be cleared. This class clears the back-off at
-    /// most once for each start of a member.
+    /// Records that a member is being started again. This class clears a member's CrashLoopBackOff at most once per start, so this call
+    /// allows one more clearing.
     /// </summary>
     public void Reset(EtcdMember member) => _checkedAt.TryRemove(member.Name, out _);
 
@@ -72,8 +72,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     }
 
     /// <summary>
-    /// Restarts the kubelet if the member's etcd is not running and is in the crash back-off. Does nothing if the host is a Kubernetes
-    /// node, or if <see cref="NextStartRule"/> forbids starting the member.
+    /// Restarts the kubelet if the member's etcd is not running and is in CrashLoopBackOff. Does nothing if the host is a Kubernetes node,
+    /// or if the member's settings make it unsafe to start etcd (see <see cref="NextStartRule"/>).
     /// </summary>
     /// <returns>True if the kubelet was restarted.</returns>
     public static async Task<bool> TryClearAsync(

@@ -76,9 +76,9 @@ internal static class DataComparison
             : Task.CompletedTask;
 
     /// <summary>
-    /// Checks that members that were just started on an existing data directory hold the same data as the other members. Unhealthy members
-    /// are skipped. The check is skipped if the members run different etcd versions, because different versions compute different hashes
-    /// for the same data.
+    /// Checks members that have just been started on an existing data directory: they must hold the same data as the other members.
+    /// Unhealthy members are left out. Nothing is checked if the members run different etcd versions, because different versions compute
+    /// different hashes for the same data.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>: the members' data differs.</exception>
     public static async Task CheckStartedAsync(
@@ -105,9 +105,9 @@ internal static class DataComparison
     }
 
     /// <summary>
-    /// Finds the members whose data differs from the rest of the cluster, and adds their names to the description of the planned change
-    /// (<paramref name="disruption"/>). <see cref="QuorumRule"/> needs these names to decide whether a member may be removed while etcd's
-    /// CORRUPT alarm is active.
+    /// Finds the members whose data differs from the rest of the cluster, and returns the planned change (<paramref name="disruption"/>)
+    /// with their names added. While etcd's CORRUPT alarm is active, the quorum guard (<see cref="QuorumRule"/>) uses these names to decide
+    /// which members may be removed.
     /// </summary>
     public static async Task<Disruption> WithDivergentMembersAsync(
         Disruption disruption, IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
@@ -148,8 +148,8 @@ internal static class DataComparison
                 .Select(r => r.Name),
         ];
 
-        // If at least half of the members lack the latest revisions, give every member the state NoMajority. A plain majority vote could
-        // mark the up-to-date members as Inconsistent, although they may hold the only good copy of the data.
+        // If at least half of the members lack the latest etcd revisions, report that no member's data can be identified as correct
+        // (NoMajority). The outdated members must not outvote the up-to-date members, which may hold the only good copy of the data.
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
         return behind.Length == 0 ? rows
             : [.. rows.Select(r => r.Hash is null ? r
@@ -158,8 +158,8 @@ internal static class DataComparison
                 : r)];
     }
 
-    // Compares the members' data hashes. If the hashes differ, the correct hash is the one that more than half of all members report. "All
-    // members" includes those that did not respond.
+    // Compares the members' data hashes. If the hashes differ, a hash counts as correct only if more than half of the cluster's members
+    // report it. Members that did not respond are included in the total.
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];

@@ -9,7 +9,10 @@ internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember>
     {
     }
 
-    /// <summary>The ID of the member that this disruption affects, if that member is not in the topology; otherwise null.</summary>
+    /// <summary>
+    /// The ID of the etcd member to act on, for a member that the topology does not list. Null if the planned action affects only members
+    /// of the topology.
+    /// </summary>
     public string? OtherId { get; init; }
 
     /// <summary>The names of the members whose data differs from the majority's; null if the data was not compared.</summary>

@@ -36,7 +36,7 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     public bool KeepsManifest => Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
         && Encoding.UTF8.GetString(file.Content.Span) == (Before.Manifest ?? Before.Stopped);
 
-    /// <summary>Whether the change makes the kubelet stop etcd and start a new process.</summary>
+    /// <summary>Whether the planned change to the member's host makes the kubelet restart etcd.</summary>
     public bool RestartsEtcd => Change.Step.Effect == StepEffect.RestartsEtcd
         && !(Change is { ChangesContent: true, Step: FileStep file } && Before.Manifest is { } old
             && ManifestDifference.IsSamePod(old, Encoding.UTF8.GetString(file.Content.Span)));

@@ -8,8 +8,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Reads a client certificate and key from a member's host, for a workstation that has no staging folder. It prefers the healthcheck-client
-/// certificate, then any other that etcd accepts from a client. The key is kept only in memory.
+/// Reads an etcd client certificate and key from a member's host, for use on a workstation that has no staging folder. The
+/// healthcheck-client certificate is preferred. The fallback is any other certificate on the host that etcd accepts from a client. The key
+/// is kept only in memory.
 /// </summary>
 internal static class HostCredentials
 {
@@ -22,8 +23,9 @@ internal static class HostCredentials
     public static async Task<EtcdClientCredentials?> FindAsync(
         ClusterHosts hosts, EtcdTopology topology, CancellationToken cancellationToken)
     {
-        // Look for client credentials on the already connected hosts one at a time. A parallel search would cancel the remaining queries
-        // after the first success, and canceling a query closes that host's SSH connection.
+        // First, look for client credentials on the hosts that already have an open SSH connection. Query these hosts one at a time. A
+        // parallel search would cancel the remaining queries after the first success, and canceling a query closes that host's SSH
+        // connection.
         foreach (EtcdMember member in topology.Members.Where(hosts.IsConnected))
         {
             if (await TryReadAsync(member, cancellationToken) is { } credentials)

@@ -12,14 +12,14 @@ internal interface IEtcdClusterClient
     void ReloadCredentials();
 
     /// <summary>Checks the health of all members of a topology in parallel.</summary>
-    /// <param name="topology">The topology. Callers must pass the same instance in every call.</param>
+    /// <param name="topology">The cluster's topology. Every call on this client must pass the same topology object.</param>
     /// <returns>One result per member, in topology order. If a member does not respond, its result contains the reason.</returns>
     /// <exception cref="EtcdCertificateException">No client certificate is available.</exception>
     Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Checks the health of a member that is in the member list but not in the topology. A response from a different member at the same URL
-    /// does not count.
+    /// Checks the health of a member that is in etcd's member list but not in the topology. If a different member responds at this member's
+    /// URL, this member is not reported as healthy.
     /// </summary>
     Task<EtcdEndpointHealth> CheckAsync(EtcdTopology topology, EtcdClusterMember listed, CancellationToken cancellationToken);
 
@@ -32,8 +32,9 @@ internal interface IEtcdClusterClient
     /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
     Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken);
 
-    /// <summary>Sends a membership change to a voter once, without retries.</summary>
-    /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>: the change may still have been applied.</exception>
+    /// <summary>Sends a request to change the cluster's membership to one voting member. The request is never retried.</summary>
+    /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>: the request failed, but etcd may have applied the change
+    /// anyway.</exception>
     Task ChangeMembersAsync(EtcdTopology topology, EtcdMember endpoint, MemberChange change, CancellationToken cancellationToken);
 
     /// <summary>Returns a member's hash of its data at a revision. Revision 0 means the latest revision.</summary>
@@ -52,6 +53,7 @@ internal interface IEtcdClusterClient
         EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, CancellationToken cancellationToken);
 
     /// <summary>Sends an etcd API request, such as a maintenance request, to one member.</summary>
-    /// <exception cref="EtcdClusterException">The request failed. <paramref name="call"/> specifies which error ID is reported.</exception>
+    /// <exception cref="EtcdClusterException">The request failed. The exception's error ID is taken from
+    /// <paramref name="call"/>.</exception>
     Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken);
 }

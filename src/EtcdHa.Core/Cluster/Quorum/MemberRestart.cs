@@ -15,6 +15,7 @@ internal static class MemberRestart
 {
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(90);
 
+    /// <summary>Stops a member and starts it again with its current manifest.</summary>
     /// <param name="isDefragmented">Whether to defragment the database while the member is stopped.</param>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: the member has no manifest; <c>DefragmentationToolNotFound</c>;
     /// <c>EtcdStopTimeout</c>: etcd did not exit.</exception>
@@ -56,9 +57,10 @@ internal static class MemberRestart
     }
 
     /// <summary>
-    /// Returns the shell command that runs etcdutl on a host to check for etcd v2 data; null if the host cannot run etcdutl.
+    /// Returns the shell command that runs etcdutl on a host; null if the host cannot run etcdutl. The caller uses etcdutl to check a
+    /// member's data directory for data in etcd's legacy v2 store.
     /// </summary>
-    /// <param name="image">An etcd image whose etcdutl supports the check.</param>
+    /// <param name="image">The etcd container image to run etcdutl from. Its etcdutl must be able to check the v2 store.</param>
     public static async Task<string?> FindV2StoreToolAsync(
         HostSession session, EtcdTopology topology, string image, CancellationToken cancellationToken)
     {
@@ -77,7 +79,7 @@ internal static class MemberRestart
         }
         catch (EtcdTimeoutException)
         {
-            // etcdutl did not finish in time, so report that the host cannot run it.
+            // The trial run of etcdutl timed out. Return null, which tells the caller that this host cannot run etcdutl.
             return null;
         }
     }
@@ -94,8 +96,8 @@ internal static class MemberRestart
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)
     {
-        // Stop etcd by moving its manifest to the path where Start-EtcdMember looks for it. If this script is interrupted, Start-EtcdMember
-        // can then start the member again.
+        // Stop etcd by moving its manifest out of the static pod folder. Store the manifest where Start-EtcdMember expects the manifest of
+        // a stopped member, so that Start-EtcdMember can start the member again if this script is interrupted.
         string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
             permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
@@ -106,8 +108,8 @@ internal static class MemberRestart
     }
 
     /// <summary>
-    /// Runs a script that stops etcd, as built by <see cref="MoveAsideScript.Stop"/>. If the script fails, throws the error that
-    /// corresponds to its exit code.
+    /// Runs a shell script that stops etcd on a member's host (see <see cref="MoveAsideScript.Stop"/>). If the script fails, its exit code
+    /// determines which exception is thrown.
     /// </summary>
     /// <param name="longer">The time to add to the script's timeout, if the script does other work besides stopping etcd.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, and its manifest was moved back into the

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Cluster.Quorum;
 /// </summary>
 internal static class MemberStatuses
 {
-    // Messages that etcd logs before it exits because of data that a restart cannot fix (raft: log.go, commitTo; etcdserver:
-    // cluster_util.go, corrupt.go).
+    // Fragments of the log messages with which etcd exits when its data is lost or unusable. A restart does not fix these failures.
+    // Sources: log.go (commitTo) in raft, and cluster_util.go and corrupt.go in etcdserver.
     private static readonly string[] DataLossMessages =
         ["tocommit(", "has already been bootstrapped", "found data inconsistency with peers", "has been permanently removed"];
 
@@ -89,9 +89,9 @@ internal static class MemberStatuses
         };
     }
 
-    // Determines which member and cluster the etcd data on a host belongs to. The IDs in the data are compared with the IDs that the
-    // running cluster reports. IDs computed from the topology are only a fallback, because they are wrong for members that were added after
-    // bootstrap.
+    // Determines which member and cluster the etcd data on a host belongs to. The member ID and cluster ID in the data are compared with
+    // the IDs that the running cluster reports. If the cluster reports no IDs, IDs computed from the topology are used. Computed IDs are
+    // wrong for members that joined after the cluster was created.
     private static EtcdDataOwner OwnerOf(HostEtcd host, string? memberId, string? clusterId)
         => host.DataIds is not { } ids ? host.Data.Owner
             : clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId ? EtcdDataOwner.AnotherCluster

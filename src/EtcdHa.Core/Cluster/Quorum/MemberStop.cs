@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Stops a member for host maintenance, and starts it again. The manifest is kept next to the static pod folder, so the host itself records
-/// that the member is stopped, and a reboot does not start the member.
+/// Stops a member for host maintenance, and starts it again. To stop the member, its manifest is moved out of the static pod folder, so a
+/// reboot does not start the member. The moved manifest stays on the host, where it marks the member as stopped.
 /// </summary>
 internal static class MemberStop
 {
@@ -87,7 +87,8 @@ internal static class MemberStop
     }
 
     /// <summary>
-    /// Waits until members that were started together are healthy. Returns early if too few members are running for a quorum.
+    /// Waits until the given members, which have just been started, are all healthy. Stops waiting early if too few members are running to
+    /// form a quorum.
     /// </summary>
     public static async Task<ClusterView> WaitUntilHealthyAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, TimeSpan limit, TimeProvider clock, CancellationToken cancellationToken)

@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Checks whether a member's next start is safe. Each check returns the error, or null if the start is safe. No
-/// cmdlet switch overrides these errors.
+/// Checks whether a member can safely start the next time that its etcd is started. Each check returns an error if the start would be
+/// unsafe, and null if it is safe. The user cannot override these errors with any cmdlet switch.
 /// </summary>
 internal static class NextStartRule
 {
@@ -23,7 +23,8 @@ internal static class NextStartRule
             ?? ForceNewCluster(hostName, topology, member, host);
 
     /// <summary>
-    /// Checks that a member can safely start after its manifest is regenerated from the topology, or after its data is replaced.
+    /// Returns an error if a member could not safely start with a new manifest from the topology, or with replaced data. Returns null if
+    /// the start is safe.
     /// </summary>
     public static EtcdHostException? WithNewManifest(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
         => KubernetesKubelet(hostName, topology, member, host) ?? DataUnavailable(hostName, topology, member, host);
@@ -54,8 +55,8 @@ internal static class NextStartRule
             return isEmpty ? null : Mismatch(hostName, topology, member, other);
         }
 
-        // Return an error if the running etcd has a database open that is not in the data directory. If the data directory's file system is
-        // not mounted, return no error here, because the NotMounted method reports that cause more precisely.
+        // Return an error if the database file that the running etcd has open is not in the data directory. Skip this check if the data
+        // directory's file system is not mounted, because the NotMounted method gives a more precise error for that case.
         return host.MissingMount is null && host.Own.FirstOrDefault(p => p.HoldsOtherData) is { } etcd
             ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDirectory) { Subject = member }
             : null;
@@ -80,16 +81,16 @@ internal static class NextStartRule
         => KubernetesNode.Refusal(hostName, member, host.Kubeconfig);
 
     /// <summary>
-    /// Runs the given check on each member, and returns the errors. Members whose hosts were not inspected are skipped. The error messages
-    /// identify a host by its member's name.
+    /// Runs a safety check on each of the given members, and returns the errors that it finds. A member is skipped if its host was not
+    /// inspected. The error messages use the member's name as the host name.
     /// </summary>
     public static IEnumerable<EtcdHostException> Refusals(ClusterView view, IEnumerable<EtcdMember> members, Check check)
         => members.Select(m => view.Hosts.TryGetValue(m.Name, out HostEtcd? host) ? check(m.Name, view.Quorum.Topology, m, host) : null)
             .OfType<EtcdHostException>();
 
     /// <summary>
-    /// Changes the quorum guard's decision to a refusal if an affected member could not safely start again, for example because its data
-    /// directory is not mounted. Otherwise, returns the decision unchanged.
+    /// Overrides the quorum guard's decision with a refusal if a member could not safely start again, for example because its data
+    /// directory is not mounted. If all affected members can start safely, the decision is returned unchanged.
     /// </summary>
     public static EtcdQuorumDecision Apply(EtcdQuorumDecision decision, ClusterView view)
     {

@@ -7,8 +7,8 @@ internal sealed record OperationSettings
     public int ThrottleLimit { get; init; } = 16;
 
     /// <summary>
-    /// Whether the operation only shows its plan, as with -WhatIf. In a dry run, the earlier cmdlets in the pipeline have not written their
-    /// files, so those files may be missing.
+    /// Whether this is a dry run (-WhatIf), which only shows the plan. In a dry run, input files may be missing, because the earlier
+    /// cmdlets in the pipeline did not really write them.
     /// </summary>
     public bool IsDryRun { get; init; }
 
@@ -19,8 +19,8 @@ internal sealed record OperationSettings
     public bool MayLoseQuorum { get; init; }
 
     /// <summary>
-    /// Whether to check each member for etcd v2 data while the member is stopped to replace its manifest. True for an upgrade to etcd 3.6,
-    /// which does not start if it finds data that v2 clients wrote.
+    /// Whether to check each member for data that was written through the etcd v2 API. The check runs while the member is stopped for its
+    /// manifest change. True for an upgrade to etcd 3.6, because etcd 3.6 does not start if such data exists.
     /// </summary>
     public bool ChecksV2Store { get; init; }
 

@@ -29,8 +29,8 @@ internal sealed class QuorumGuard(
     private ClusterView? _lost;
 
     /// <summary>
-    /// The helper that clears the kubelet's CrashLoopBackOff delay for a member's etcd. Callers use it if they keep waiting for a member
-    /// after <see cref="WaitForRecoveryAsync"/> has returned.
+    /// Clears the kubelet's CrashLoopBackOff delay, so that a member's crashed etcd starts again at once. Use this helper in code that
+    /// waits for a member to start, outside <see cref="WaitForRecoveryAsync"/>.
     /// </summary>
     public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
 
@@ -65,15 +65,15 @@ internal sealed class QuorumGuard(
         => RequirePossibleAsync([disruption], cancellationToken);
 
     /// <summary>
-    /// Checks in advance whether the given members can be restarted or stopped one at a time. Throws if doing so for any member would
-    /// endanger the quorum and waiting would not help.
+    /// Checks, before anything is changed, that the given members can be restarted or stopped one at a time. Throws if restarting or
+    /// stopping one of them would endanger the quorum. Temporary health problems do not cause an error.
     /// </summary>
     public Task RequirePossibleAsync(EtcdQuorumStep step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
 
     /// <summary>
-    /// Locks all reachable hosts, which must be a majority. Any two majorities share a host, so two commands cannot change the cluster at
-    /// the same time. A single unreachable host does not block a command.
+    /// Acquires EtcdHa's lock on every reachable host of the cluster, so that no other EtcdHa command can change the cluster at the same
+    /// time. Locking a majority of the hosts is sufficient, because any two majorities have a host in common.
     /// </summary>
     /// <param name="members">The members that will be changed.</param>
     /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
@@ -155,8 +155,8 @@ internal sealed class QuorumGuard(
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
         }
 
-        // Waits until the quorum allows it, and then restarts or stops one member. The disrupt callback may take several steps, so the
-        // quorum is checked again just before each step that stops the member's etcd.
+        // Restarts or stops one member by calling the disrupt callback, after waiting until the cluster can keep its quorum without that
+        // member. If the callback makes several changes, the quorum is checked again before each change that stops etcd.
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
             await WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
@@ -164,7 +164,10 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>Waits until it is safe to stop all the given members at once. The guard does not wait for them to start again.</summary>
+    /// <summary>
+    /// Waits until all the given members can be stopped at the same time without endangering the quorum. Stopping the members is left to
+    /// the caller.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: stopping the members is not safe; nothing was changed.</exception>
     public async Task WaitUntilSafeToStopAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -207,8 +210,9 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Applies a membership change and verifies it in the member list. After a lost response or a temporary refusal, the list is checked
-    /// before the change is sent again. The caller must hold the hosts' locks.
+    /// Sends a membership change to etcd, such as adding or removing a member, and verifies that etcd's member list shows the change. If
+    /// etcd's response is lost or etcd refuses temporarily, the change is sent again, unless the member list already shows it. The caller
+    /// must have locked the hosts.
     /// </summary>
     /// <param name="step">The effect of the change on the quorum.</param>
     /// <param name="refusal">Called just before the change is sent. Returns an error to abort the change, or null to continue.</param>
@@ -261,8 +265,8 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // Remove the stopped member quickly, because it still counts as a voter and so lowers the cluster's fault tolerance. To save time,
-        // use a short health timeout, and do not wait for the cluster to stay healthy for a while first.
+        // Remove the stopped member from the cluster quickly. Until it is removed, it counts as a failed voter and lowers the fault
+        // tolerance. Therefore, use a short health timeout, and skip the usual wait for the cluster to stay healthy (StabilityPeriod).
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -315,8 +319,8 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Before replacing the CA certificate file on a host, run a health check on the member with the staging folder's CA. If the check
-        // passes, the running etcd already uses that CA, so replacing the file is safe. If the check fails, refuse the replacement.
+        // Refuse to replace the CA certificate file on a host if the running etcd may still depend on the old CA. To find out, run a health
+        // check that trusts only the CA in the staging folder. If the health check passes, etcd already uses the new CA.
         if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
@@ -347,8 +351,8 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // Choose the image whose etcdutl will check the member for data from the etcd v2 API. Only etcd 3.5 has this check. Use the image
-        // in the new manifest if it contains etcd 3.5, and otherwise the image in the old manifest.
+        // Before an upgrade to etcd 3.6, the member must be checked for data from the etcd v2 API. Only the etcdutl of etcd 3.5 can run
+        // this check. So use the image in the new manifest if that image is etcd 3.5, and the image in the old manifest if it is not.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -357,8 +361,8 @@ internal sealed class QuorumGuard(
             return;
         }
 
-        // Verify that the member could safely start again with its old manifest. The check for etcd v2 data stops the member, and must
-        // restart it with the old manifest if such data is found.
+        // Verify now that the member could safely start again with its old manifest. The reason: the member is about to be stopped and
+        // checked for etcd v2 data. If v2 data is found, the member must start again with its old manifest.
         EtcdMember member = permit.Member;
         if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
         {
@@ -393,8 +397,9 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Waits until a disrupted member has recovered: a new etcd process runs if the manifest changed, and every member that was healthy
-    /// before is healthy again. If the member does not recover, its old manifest is restored, provided that this is safe for the quorum.
+    /// Waits until the cluster has recovered from the restart of a member. Every member that was healthy before the restart must be healthy
+    /// again. If the member's manifest changed, a new etcd process must also be running. If the member does not recover, its old manifest
+    /// is restored, unless restoring it would endanger the quorum.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>, <c>ManifestRolledBack</c>.</exception>
     /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
@@ -402,14 +407,14 @@ internal sealed class QuorumGuard(
     {
         log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
-        // Discard the results of earlier health checks. After the restart, the cluster must stay healthy for the configured time
-        // (StabilityPeriod), and healthy time from before the restart must not count.
+        // Discard the results of the health checks from before the member's restart. The cluster must now stay healthy for a configured
+        // time (StabilityPeriod), and only the time after the restart may count.
         _observer.Reset();
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // Clear the kubelet's CrashLoopBackOff delay now, so that etcd starts at once. AwaitRestartAsync also clears the delay, but
-            // that call may be skipped if the cluster has no quorum.
+            // The member's etcd was not running, so it may be in CrashLoopBackOff. Clear the kubelet's back-off delay, so that etcd starts
+            // at once. Do not rely on AwaitRestartAsync to clear the delay, because it may not be called if the cluster has no quorum.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -574,12 +579,12 @@ internal sealed class QuorumGuard(
 
     private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.PollInterval);
 
-    // Returns the pause before the cluster is polled again. Early in a wait, the pause is a quarter of the poll interval, because most
-    // waits end quickly.
+    // Returns how long to pause before polling the cluster again. At first, the pause is only a quarter of the poll interval, because the
+    // awaited condition is usually met quickly. After four poll intervals, the pause is one full poll interval.
     private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
-    // Returns how long to pause before the next health check. The cluster must stay healthy for a configured time (StabilityPeriod). If
-    // less than one poll interval of that time remains, the pause lasts only for the remainder.
+    // Returns how long to pause between health checks while waiting for the cluster to stay healthy for a configured time
+    // (StabilityPeriod). If that time ends within one poll interval, the pause is shortened so that both end together.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
@@ -605,9 +610,8 @@ internal sealed class QuorumGuard(
         bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
-    // Checks whether the cluster has regained its quorum and may need this member to keep it. If so, the member must not be restarted.
-    // After a quorum loss, this method runs for all members in parallel, so each call uses its own ClusterObserver instead of the shared
-    // one.
+    // Checks whether a cluster that had lost its quorum has regained it, and may need this member to keep the quorum. If so, the member
+    // must not be restarted. Each call creates its own ClusterObserver, because this method runs for all members in parallel.
     private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
@@ -713,15 +717,16 @@ internal sealed class QuorumGuard(
 
         var restart = new Disruption(EtcdQuorumStep.Restart, member);
 
-        // Repeat the safety check for a while, because a leader election can make the cluster look unhealthy for a moment.
+        // Check repeatedly whether the member can be restarted with its old manifest. One check is not enough, because a leader election
+        // can make the cluster look unhealthy for a moment.
         Poll poll = StartPoll(settings.StabilityPeriod);
         do
         {
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
             {
-                // The etcd process from before the manifest change is still running. Restoring the old manifest therefore restarts nothing
-                // and is safe.
+                // The rollback to the old manifest is safe: the etcd process that was started with the old manifest is still running, so
+                // the rollback restarts nothing.
                 return true;
             }
 

@@ -4,8 +4,8 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Signals that a change would disrupt a running etcd while members are being changed in parallel. The change is retried later, one member
-/// at a time.
+/// Thrown when a change would stop or restart a running etcd while several members are being changed in parallel. EtcdHa retries such
+/// changes later, one member at a time.
 /// </summary>
 internal sealed class DisruptionDeferredException : Exception;
 
@@ -30,8 +30,8 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Saves the state of etcd that the first inspection of the host found. If that inspection found an etcd process, manifest or data, the
-    // host is inspected again just before any change that stops or restarts etcd.
+    // Remembers what the first inspection of the host found out about etcd. If the host had an etcd process, manifest or data,
+    // StartingAsync inspects the host again just before any change that stops or restarts etcd.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
@@ -85,8 +85,9 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         }
     }
 
-    // Checks whether a change to a host can stop or restart a running etcd. A change to the manifest counts only if its content changes,
-    // because the kubelet ignores the file's owner and mode. Writing a CA file counts only if it replaces a different CA.
+    // Checks whether a change to a host can stop or restart a running etcd. A change to the etcd manifest can do so only if the content
+    // changes, because the kubelet ignores the file's owner and mode. A change to a CA file is treated as a restart only if it overwrites a
+    // different CA.
     private static bool Disrupts(StepChange change) => change.Step.Effect switch
     {
         StepEffect.None => false,

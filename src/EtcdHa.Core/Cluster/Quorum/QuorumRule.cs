@@ -45,8 +45,8 @@ internal static class QuorumRule
     }
 
     /// <summary>
-    /// Checks whether a member can be stopped before its removal: the other members keep the quorum, the kubelet can stop the member, and
-    /// the member could be started again.
+    /// Checks whether a member can safely be stopped before it is removed from the cluster. Three conditions must hold: the other members
+    /// keep the quorum, the kubelet is able to stop the member, and the member could be started again.
     /// </summary>
     public static bool CanStopBeforeRemoval(EtcdMember member, ClusterView view)
         => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data } host
@@ -140,8 +140,8 @@ internal static class QuorumRule
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
         return disruption.Step switch
         {
-            // Adding a voter increases the quorum size at once, but the new voter counts as healthy only after it has started. A
-            // single-member cluster is exempt from this rule, because etcd always allows adding a second member.
+            // Count the new voter toward the cluster size, but not as healthy: adding it raises the quorum at once, before it has started.
+            // For a single-member cluster, leave the cluster size at 1, because etcd always allows adding a second member.
             EtcdQuorumStep.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
             EtcdQuorumStep.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 

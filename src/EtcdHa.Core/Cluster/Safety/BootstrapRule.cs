@@ -10,17 +10,18 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal static class BootstrapRule
 {
     /// <summary>
-    /// Returns an error if the command could start enough members without data to form a quorum. Those members would elect a leader with an
-    /// empty log. Clients would then see an empty cluster that has the same ID and valid certificates as the real one.
+    /// Returns an error if the current command could start so many members without etcd data that they form a quorum. Those members would
+    /// elect a leader with an empty Raft log. Clients would then see an empty cluster, and could not tell it from the real cluster by its
+    /// ID or certificates.
     /// </summary>
     public static EtcdHaException? OfQuorum(ClusterFacts facts, ChangeRequest request)
     {
         InspectedHost[] empty = [.. facts.WithoutData];
         InspectedHost[] startable = request.Operation switch
         {
-            // The operations in the next line write no etcd manifest, so they cannot start etcd on a host that has no manifest. But they
-            // can fix a problem that has kept etcd from starting on a host that has a manifest. So a host counts as startable only if it
-            // has a manifest or a running etcd.
+            // The four operations below write no etcd manifest, so they cannot start etcd on a host without a manifest. On a host with a
+            // manifest, they can start etcd indirectly, by fixing the problem that kept it from starting. For these operations, count only
+            // the hosts that have a manifest or a running etcd.
             CopyFiles or ReplaceFiles or ConfigureKubelet or RenewCertificates => [.. empty.Where(h => h.Etcd.MayRun)],
             Stop when request.Targets.All(target => empty.Any(h => h.Member == target)) => [],
             AddMember or RemoveMember or RepairMember when facts.MemberList is not null => [],
@@ -58,9 +59,9 @@ internal static class BootstrapRule
     private static EtcdHostException? NotMounted(IEnumerable<InspectedHost> hosts)
         => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
-    // Checks whether the hosts without etcd data could bootstrap a new, empty cluster. They could if they are a majority of the members
-    // that --initial-cluster lists in the given host's manifest. --initial-cluster omits members that were added later, so this majority
-    // can be smaller than the current cluster's quorum.
+    // Checks whether the hosts without etcd data could bootstrap a new, empty cluster. To do so, they must be a majority of the members in
+    // the --initial-cluster flag of the given host's manifest. That flag omits members that were added later, so such a majority can be
+    // smaller than the current cluster's quorum.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
     {
         if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] != InitialClusterState.New)

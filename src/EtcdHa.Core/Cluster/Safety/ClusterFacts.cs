@@ -18,8 +18,8 @@ internal enum HostRole
     Empty,
 
     /// <summary>
-    /// The host has leftover etcd data: the data has a different cluster ID, but no other cluster is using the host. This happens, for
-    /// example, if the host was unreachable while the cluster was restored.
+    /// The host has leftover etcd data. The cluster ID in the data differs from this cluster's ID, but no other cluster is using the host.
+    /// This happens, for example, if the host was unreachable while the cluster was restored from a snapshot.
     /// </summary>
     Leftover,
 
@@ -47,7 +47,10 @@ internal sealed record StagedFacts(string Path)
 
     public bool HasCaKey { get; init; }
 
-    /// <summary>The leaf certificates by member name and kubeadm's base name.</summary>
+    /// <summary>
+    /// The leaf certificates in the staging folder. The dictionary key is the member name and the certificate name, such as
+    /// <c>etcd/peer</c>.
+    /// </summary>
     public IReadOnlyDictionary<(string Member, string Name), PlacedCertificate> Leaves { get; init; }
         = new Dictionary<(string, string), PlacedCertificate>();
 }
@@ -69,16 +72,17 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     public bool HasCommittedData { get; init; }
 
     /// <summary>
-    /// The members that are running or have this cluster's data, but that the topology does not list. Each entry has the form
-    /// <c>name at URL</c>. This property is filled only if etcd's member list could not be read.
+    /// Members of this cluster that the topology does not list. Each entry has the form <c>name at URL</c>. A member is included if it is
+    /// running or has this cluster's data. The list is filled only if etcd's own member list could not be read.
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 
     public int Quorum => (Topology.Members.Count / 2) + 1;
 
     /// <summary>
-    /// The cluster ID. If the topology records no ID, the ID is taken from the etcd data on the hosts that were installed from this
-    /// topology; if those hosts disagree, the most common ID wins. Null if the cluster has not been started yet.
+    /// The etcd cluster ID; null if the cluster has not been started yet. The ID normally comes from the topology. If the topology has no
+    /// ID, it is read from the etcd data on the hosts that were installed from this topology. If those hosts have different IDs, the most
+    /// common ID is used.
     /// </summary>
     public string? ClusterId => Topology.ClusterId
         ?? Hosts.Where(IsOfThisBuild).GroupBy(h => h.ClusterId).MaxBy(group => group.Count())?.Key;
@@ -111,8 +115,9 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     public HostRole RoleOf(InspectedHost host)
     {
-        // Check whether the host has the same peer certificate as the staging folder has for this member. If so, the host does not belong
-        // to another cluster, even if its cluster ID differs. A restore changes the cluster ID but keeps the certificates.
+        // Check whether the member's peer certificate on the host is the same as in the staging folder. A host with that certificate does
+        // not belong to another cluster, even if its data has a different cluster ID. The ID can differ because a restore changes the
+        // cluster ID but keeps the certificates.
         const string Peer = KubeadmCertificates.PeerName;
         string? peer = host.Certificates.GetValueOrDefault(Peer)?.Document?.Sha256;
         bool hasOwnCertificate = peer is not null && peer == Staged.Leaves.GetValueOrDefault((host.Member.Name, Peer))?.Document?.Sha256;
@@ -134,8 +139,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
     public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
 
-    // Checks whether the host's configuration lists a current member of this cluster as a peer. If so, the host cannot belong to another
-    // cluster.
+    // Checks whether the etcd configuration on a host names a current member of the topology's cluster as a peer. Such a host cannot belong
+    // to a different etcd cluster.
     private bool KnowsMembers(InspectedHost host) => ClusterId is not null && host.Etcd.Settings?["name"] == host.Member.Name
         && TrustsStagedCa(host) == true
         && Hosts.Any(h => h.ClusterId == ClusterId && host.KnownMembers.Contains((h.Member.Name, h.Member.PeerUrl(Topology))));

@@ -18,8 +18,8 @@ internal enum ClusterOperation
     CopyFiles,
 
     /// <summary>
-    /// A command that copies files to the hosts, like <see cref="CopyFiles"/>, and also replaces the hosts' CA certificate because the
-    /// operator asked for that.
+    /// A command that copies certificates and kubeadm configurations to the hosts, and also replaces the hosts' existing CA certificate at
+    /// the operator's request.
     /// </summary>
     ReplaceFiles,
 
@@ -62,7 +62,10 @@ internal sealed record ChangeRequest(ClusterOperation Operation, IReadOnlyList<E
     /// </summary>
     public bool MayFinishUpgrade { get; init; }
 
-    /// <summary>Whether the operator abandons an unfinished CA rotation whose staging folder is lost, and starts a new rotation.</summary>
+    /// <summary>
+    /// Whether the operator allows a new CA rotation to start although an earlier rotation is unfinished. This is needed if the staging
+    /// folder of the earlier rotation is lost.
+    /// </summary>
     public bool MayAbandonRotation { get; init; }
 
     public bool IsTarget(EtcdMember member) => Targets.Any(target => target.Name == member.Name);

@@ -99,9 +99,9 @@ internal static class FreshnessRule
                 || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // Finds settings that another operator changed on the hosts. Such a setting differs between a host and the topology, although the
-    // current operator has not edited it in the topology. To detect edits, the topology is compared with the last applied topology in the
-    // staging folder.
+    // Finds settings that another operator changed on the hosts. A setting is reported if two conditions hold. First, its value on a host
+    // differs from the topology. Second, the current operator has not edited it: the topology has the same value as the last applied
+    // topology, which the staging folder stores.
     private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
@@ -134,13 +134,14 @@ internal static class FreshnessRule
     {
         Auxiliary or Restore => [],
 
-        // For commands that add, remove, repair or change a member, check only that the member names in etcd's member list match the
-        // topology. Peer URLs may differ after an interrupted membership change, so these commands check the peer URLs themselves.
+        // If the command adds, removes, repairs or changes a member, compare only the member names between etcd's member list and the
+        // topology. Do not compare peer URLs here, because they may differ after an interrupted membership change. The command itself
+        // checks the peer URLs.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
             .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
-        // These commands write no member list to the hosts, so they can run with an outdated topology. Check only the members that the
-        // command acts on: each must have the same name and address in the topology as in etcd's member list.
+        // The operations listed below write no member list to the hosts, so they can run with an outdated topology. Check only the members
+        // that the operation acts on. Each of them must have the same name and address in the topology as in etcd's member list.
         Operate or Stop or UninstallCluster or ConfigureKubelet
             => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
         _ => MemberDifferences(facts),

@@ -2,7 +2,10 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>Allows a command to change a host only if the cluster ID and member ID in the host's data match the targeted member.</summary>
+/// <summary>
+/// Prevents a command from changing the wrong host. The cluster ID and member ID in the host's etcd data must be those of the member that
+/// the command is meant to change.
+/// </summary>
 internal static class HostIdentityRule
 {
     public static EtcdHaException? Refusal(ClusterFacts facts, ChangeRequest request)
@@ -23,8 +26,8 @@ internal static class HostIdentityRule
         => facts.RoleOf(host) switch
         {
             // If a member's host now belongs to a different etcd cluster, refuse every command except Remove-EtcdMember and
-            // Repair-EtcdMember. These two cmdlets are allowed because they can remove the lost member from etcd's member list. They must
-            // not connect to the member's host.
+            // Repair-EtcdMember. These two cmdlets are needed to remove that member from this cluster's member list. They must do so
+            // without connecting to the member's host.
             HostRole.Foreign => operation is RemoveMember or RepairMember ? null : OfForeignHost(facts, host),
             HostRole.Leftover when host.IsInstalled
                 && operation is not (Auxiliary or Stop or UninstallCluster or RemoveMember or RepairMember or Restore)

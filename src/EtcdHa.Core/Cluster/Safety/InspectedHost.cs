@@ -9,8 +9,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>The state of a member's host, as input for the safety checks that run before a change.</summary>
-/// <param name="Certificates">The CA certificate and the leaf certificates, keyed by kubeadm's file name without extension.</param>
+/// <summary>The state of a member's host. The safety checks use this state to decide whether a command may change the cluster.</summary>
+/// <param name="Certificates">The CA certificate and the leaf certificates on the host, by file name without extension, such as
+/// <c>etcd/server</c>.</param>
 /// <param name="Operations">The unfinished operations that are recorded on the host, each with the command that finishes it.</param>
 internal sealed partial record InspectedHost(
     EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreRecord? Restore,

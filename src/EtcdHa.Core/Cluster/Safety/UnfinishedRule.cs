@@ -14,7 +14,8 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal static class UnfinishedRule
 {
     /// <summary>
-    /// Checks whether a restore from a snapshot is unfinished, and the cluster cannot reach a quorum without finishing it.
+    /// Checks whether the cluster has an unfinished restore from a snapshot. Returns true only if the cluster cannot reach a quorum until
+    /// that restore is finished.
     /// </summary>
     public static bool IsRestoring(ClusterFacts facts)
     {
@@ -70,7 +71,7 @@ internal static class UnfinishedRule
         }
 
         // During an unfinished CA rotation, most commands are allowed if they use the staging folder in which the rotation was started.
-        // This is safe because the rotation keeps the certificates in that folder in step with the hosts.
+        // These commands are safe, because the rotation updates the certificates in that folder together with those on the hosts.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
@@ -108,9 +109,8 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
     {
-        // Allow adding, removing and repairing a member, and restoring the cluster, even after an interrupted membership change. The
-        // operator needs these operations to finish or undo the interrupted change. Each operation makes its own check for an unfinished
-        // change of another member.
+        // An interrupted membership change does not block these four operations, because the operator needs them to finish or undo that
+        // change. Each of the four checks separately whether the unfinished change concerns a different member.
         if (operation is AddMember or RemoveMember or RepairMember or Restore)
         {
             return null;

@@ -70,13 +70,15 @@ internal static partial class KubeadmConfigImport
         };
     }
 
-    // Returns the file's Kubernetes version without a vendor suffix, such as the suffixes in v1.27.6+vmware.1 and v1.28.4-eks-8cb36c9.
+    // Returns the Kubernetes version from a kubeadm configuration file, with any vendor suffix removed. For example, v1.27.6+vmware.1
+    // becomes v1.27.6, and v1.28.4-eks-8cb36c9 becomes v1.28.4.
     private static string? Release(KubeadmConfigFile file, List<string> warnings)
     {
         string? version = file.Config.KubernetesVersion;
         if (VendorVersion().Match(version ?? "") is not { Success: true } match)
         {
-            // kubeadm also accepts labels such as stable or latest-1. Ignore them, because their meaning changes over time.
+            // Besides version numbers, kubeadm accepts labels such as "stable" or "latest-1" as the Kubernetes version. Return null for
+            // such a label, because the version that it stands for changes over time.
             return KubernetesVersion.TryParse(version, out _) ? version : null;
         }
 
@@ -84,8 +86,8 @@ internal static partial class KubeadmConfigImport
         return match.Groups[1].Value;
     }
 
-    // Returns the kubeadm API version of the imported file. Returns null, with a warning, if the caller specified a Kubernetes version
-    // whose kubeadm does not support that API version.
+    // Returns the kubeadm API version of the imported kubeadm configuration file. If the caller specified a Kubernetes version, and kubeadm
+    // in that Kubernetes version does not support the file's API version, adds a warning and returns null.
     private static string? ApiVersion(KubeadmConfigFile file, string version, bool isGiven, List<string> warnings)
     {
         string api = file.Config.ApiVersion;
@@ -152,8 +154,8 @@ internal static partial class KubeadmConfigImport
         return [.. list(members[0]).Where(item => all.All(l => l[name(item)].SequenceEqual(all[0][name(item)])))];
     }
 
-    // Returns the items that all the given lists end with. This finds the SANs that all members share, because those come last in each
-    // member's list.
+    // Returns the longest sequence of items with which all the given lists end. The caller uses this to find the certificate SANs that all
+    // members share, because shared SANs come last in each member's list of SANs.
     private static string[] CommonSuffix(IEnumerable<IReadOnlyList<string>> lists)
     {
         IReadOnlyList<string>[] all = [.. lists];

@@ -102,7 +102,7 @@ internal static class KubeadmConfigWriter
             return;
         }
 
-        // Before v1beta4, extraArgs is a map, so an argument cannot be repeated.
+        // In kubeadm API versions before v1beta4, extraArgs is a YAML map, so each etcd argument can appear only once.
         yaml.Line(8, "extraArgs:");
         foreach (EtcdNameValue argument in config.ExtraArgs)
         {

@@ -54,7 +54,7 @@ internal sealed record KubeadmEtcdConfig
 
     public IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init; } = [];
 
-    /// <summary>How long the startup probe may fail; kubeadm's default is 4 min.</summary>
+    /// <summary>How long etcd's startup probe may keep failing before the kubelet restarts etcd. kubeadm's default is 4 minutes.</summary>
     public TimeSpan? HealthCheckTimeout { get; init; }
 
     /// <summary>

@@ -75,8 +75,8 @@ internal sealed class KubeadmMember
         : throw Unrepresentable("advertise-client-urls", urls, $"one https URL of {Url.Host}");
 
     /// <summary>
-    /// The port on which etcd serves metrics on the loopback address. Null if the kubeadm configuration file sets
-    /// <c>listen-metrics-urls</c> to anything but such a loopback URL.
+    /// The port on which etcd serves metrics on the loopback address. Null if the kubeadm configuration file has a custom
+    /// <c>listen-metrics-urls</c> value that cannot be expressed as just a loopback port.
     /// </summary>
     public int? Metrics { get; }
 

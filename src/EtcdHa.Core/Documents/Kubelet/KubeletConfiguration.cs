@@ -6,10 +6,9 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// Writes the KubeletConfiguration: the fields from the kubeadm HA etcd guide in the guide's order, then any additional settings.
-/// Authentication and authorization are disabled because their defaults need an API server:
-/// <c>no client provided, cannot use webhook authentication</c> (kubernetes/kubernetes#68939). This is safe only because the kubelet
-/// listens on 127.0.0.1.
+/// Writes the KubeletConfiguration file of an etcd host. The fields from the kubeadm HA etcd guide come first, followed by the user's
+/// settings. The file disables the kubelet's webhook authentication and authorization, because they need an API server and a standalone
+/// kubelet has none (kubernetes/kubernetes#68939). Disabling them is safe only because the kubelet listens on 127.0.0.1.
 /// </summary>
 internal static class KubeletConfiguration
 {

@@ -61,8 +61,8 @@ internal static partial class KubeletFiles
             yield return "--allow-privileged=true";
         }
 
-        // When generating the kubelet drop-in in the style of Kubernetes 1.13, omit --cgroup-driver, as the kubeadm HA etcd guide for 1.13
-        // does. But add the flag if the cgroup driver differs from the kubelet's default, cgroupfs.
+        // Pass --cgroup-driver to the kubelet, with one exception. The flag is omitted if the systemd drop-in follows the kubeadm HA etcd
+        // guide for Kubernetes 1.13 and the driver is cgroupfs. That guide has no such flag, and cgroupfs is the kubelet's default.
         if (!isFirst || settings.CgroupDriver != "cgroupfs")
         {
             yield return "--cgroup-driver=" + settings.CgroupDriver;

@@ -29,7 +29,10 @@ internal sealed record KubeletOptions(
     /// <summary>The path of the kubelet's systemd drop-in file, as given in the kubeadm HA etcd guide.</summary>
     public const string DefaultDropInPath = "/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf";
 
-    /// <summary>Returns the options for a member's host. Member settings override topology settings, which override the defaults.</summary>
+    /// <summary>
+    /// Returns the kubelet options for a member's host. The member's settings override the topology's settings, which override the
+    /// defaults.
+    /// </summary>
     public static KubeletOptions Of(EtcdTopology topology, EtcdMember member)
     {
         (EtcdKubeletOptions own, EtcdKubeletOptions shared) = (member.Kubelet, topology.Kubelet);

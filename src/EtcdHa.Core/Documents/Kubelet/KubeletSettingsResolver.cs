@@ -54,8 +54,8 @@ internal static class KubeletSettingsResolver
     }
 
     /// <summary>Selects the container runtime for the kubelet.</summary>
-    /// <param name="endpoint">The configured endpoint, or null to detect the runtime.</param>
-    /// <exception cref="EtcdHostException"><c>ContainerRuntime…</c>, <c>DockershimRemoved</c>.</exception>
+    /// <param name="endpoint">The configured CRI socket of the container runtime, or null to detect the runtime on the host.</param>
+    /// <exception cref="EtcdHostException"><c>DockershimRemoved</c>, or an error whose ID starts with <c>ContainerRuntime</c>.</exception>
     public static ObservedRuntime? RuntimeFor(
         string host, string? endpoint, KubeletRelease? release, IReadOnlyList<ObservedRuntime> found, ICollection<string> warnings)
     {
@@ -86,9 +86,9 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    // Returns the host's container runtimes that the kubelet could use. Up to Kubernetes 1.23, a host with Docker has two special rules.
-    // First, containerd is omitted, as in kubeadm, because it belongs to Docker. Second, cri-dockerd replaces Docker in the result if
-    // cri-dockerd is installed.
+    // Returns the host's container runtimes that the kubelet could use. Two special rules apply to a host with Docker, up to Kubernetes
+    // 1.23. First, containerd is left out, as in kubeadm, because it is installed as part of Docker. Second, if cri-dockerd is installed,
+    // cri-dockerd is returned instead of Docker.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;

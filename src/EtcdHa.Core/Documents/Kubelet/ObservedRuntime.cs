@@ -39,7 +39,9 @@ internal sealed record ObservedRuntime(
         _ => "the kubelet flag --pod-infra-container-image",
     };
 
-    /// <summary>The file and setting that select the runtime's cgroup driver.</summary>
+    /// <summary>
+    /// Where the container runtime's cgroup driver is configured: the path of the configuration file and the name of the setting.
+    /// </summary>
     public string DriverSetting => Runtime switch
     {
         EtcdContainerRuntime.Containerd => "/etc/containerd/config.toml (SystemdCgroup)",
@@ -47,7 +49,9 @@ internal sealed record ObservedRuntime(
         _ => "/etc/docker/daemon.json (exec-opts native.cgroupdriver)",
     };
 
-    /// <summary>Checks whether an endpoint or path refers to this socket. <c>/var/run</c> is treated as <c>/run</c>.</summary>
+    /// <summary>
+    /// Checks whether a CRI endpoint or a socket path refers to this container runtime's socket. <c>/var/run</c> is treated as <c>/run</c>.
+    /// </summary>
     public bool IsAt(string endpoint) => Canonical(endpoint) == Canonical(Socket);
 
     /// <summary>Returns the runtime and its endpoint, such as <c>Containerd (unix:///run/containerd/containerd.sock)</c>.</summary>

@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>Parses the facts that a host reported about its container runtimes. An unparsable value is unknown, never an error.</summary>
+/// <summary>
+/// Parses the facts that a host reported about its container runtimes. A value that cannot be parsed is treated as unknown and causes no
+/// error.
+/// </summary>
 internal static partial class RuntimeFacts
 {
     private const string Systemd = "systemd";
@@ -49,9 +52,9 @@ internal static partial class RuntimeFacts
             return new(EtcdContainerRuntime.Containerd, socket, null, version);
         }
 
-        // The systemd_cgroup setting of containerd's CRI plugin works only with the runtime type io.containerd.runtime.v1.linux, which was
-        // the default before containerd 1.3. With any other runtime type, systemd_cgroup prevents the CRI plugin from loading. containerd 2
-        // ignores systemd_cgroup.
+        // Determine the effect of the systemd_cgroup setting in containerd's configuration. containerd 2 ignores the setting. In containerd
+        // 1, the setting works only with the runtime type io.containerd.runtime.v1.linux (the default before 1.3). With any other runtime
+        // type, the setting prevents containerd's CRI plugin from loading.
         bool hasFlag = config.PluginSystemdCgroup && !(version >= Second);
         bool isFirstType = config.RuntimeType is { } type
             ? type == "io.containerd.runtime.v1.linux"

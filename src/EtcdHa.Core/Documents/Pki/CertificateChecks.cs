@@ -44,8 +44,8 @@ internal static class CertificateChecks
             WhyNotSignedBy(certificate, caPem),
             // Check that the private key matches the certificate, because etcd rejects a mismatch (X509KeyPair in Go's crypto/tls).
             WrongKey(certificate, key),
-            // Check the certificate's key algorithm. EtcdHa is stricter than etcd here: etcd rejects only keys on unsupported elliptic
-            // curves (parsePublicKey in Go's crypto/x509).
+            // Check the certificate's key algorithm. This check is stricter than etcd, which rejects a key algorithm only if the key uses
+            // an unsupported elliptic curve (parsePublicKey in Go's crypto/x509).
             WrongAlgorithm(certificate, expected),
             // Check for unknown critical extensions, because etcd rejects a certificate that has one (processExtensions and isValid in Go's
             // crypto/x509).

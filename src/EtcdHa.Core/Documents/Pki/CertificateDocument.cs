@@ -5,13 +5,13 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>A parsed certificate. It holds no native handle.</summary>
+/// <summary>A parsed X.509 certificate. Unlike X509Certificate2, it holds no native handle, so it does not need to be disposed.</summary>
 internal sealed class CertificateDocument
 {
     private const int MaxCacheEntries = 64;
 
-    // Caches parsed certificates by their SHA-256 hash. Parsing a certificate takes 1 ms with OpenSSL 3, and the CA certificate is needed
-    // again for every leaf certificate that is issued or checked.
+    // A cache of parsed certificates, keyed by SHA-256 hash. Without the cache, the CA certificate would be parsed again for every leaf
+    // certificate that is issued or checked. Each parse takes 1 ms with OpenSSL 3.
     private static readonly ConcurrentDictionary<string, CertificateDocument?> Cache = new(StringComparer.Ordinal);
 
     private readonly byte[] _signedPart;
@@ -61,7 +61,7 @@ internal sealed class CertificateDocument
     public DateTimeOffset NotBefore { get; }
     public DateTimeOffset NotAfter { get; }
 
-    /// <summary>The key algorithm, or null if kubeadm does not generate keys of this type.</summary>
+    /// <summary>The algorithm of the certificate's key; null if kubeadm does not generate keys with that algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; }
 
     public string KeyAlgorithmName { get; }
@@ -78,7 +78,7 @@ internal sealed class CertificateDocument
     /// </summary>
     public bool HasUnsupportedKey => _publicKeyInfo is null;
 
-    /// <summary>Whether the key is an RSA key shorter than 2048 bits.</summary>
+    /// <summary>Whether the certificate has a weak key, which means an RSA key shorter than 2048 bits.</summary>
     public bool IsWeak { get; }
 
     public ExtensionValues Extensions { get; }
@@ -94,8 +94,8 @@ internal sealed class CertificateDocument
         return all.Count == 0 ? null : all[0];
     }
 
-    // Returns a suffix for the error message that a PEM text contains no certificate. The suffix names the type of the first PEM block that
-    // was found instead, as in " (found PRIVATE KEY)". It is empty if there is no PEM block.
+    // Describes what a PEM text contains instead of a certificate, for use at the end of an error message. The result names the type of the
+    // first PEM block, as in " (found PRIVATE KEY)". The result is empty if the text has no PEM block.
     private static string FoundBlockSuffix(ReadOnlySpan<char> pem)
         => PemEncoding.TryFind(pem, out PemFields block) ? $" (found {pem[block.Label]})" : "";
 
@@ -190,7 +190,7 @@ internal sealed class CertificateDocument
         }
         catch (CryptographicException)
         {
-            // The operating system does not support the elliptic curve of the certificate's key.
+            // Return no key. This exception means that the operating system does not support the elliptic curve of the certificate's key.
             return null;
         }
     }

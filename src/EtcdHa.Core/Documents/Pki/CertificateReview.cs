@@ -12,11 +12,12 @@ internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
     public static readonly TimeSpan ExpiryWarningPeriod = TimeSpan.FromDays(30);
 
     /// <summary>Checks one certificate, and returns its details and problems.</summary>
-    /// <param name="place">A status object with only the certificate's location set. This method returns a copy with the other fields
-    /// filled in.</param>
-    /// <param name="pem">The file's content, or the chain that a server presented. Intermediates may follow the certificate.</param>
+    /// <param name="place">A status object in which only the certificate's location is set. This method returns a copy with the other
+    /// fields filled in.</param>
+    /// <param name="pem">The certificate in PEM format, as read from a file or presented by a server. Intermediate CA certificates may
+    /// follow it.</param>
     /// <param name="caPem">The content of the CA file, or null if the certificate is the CA or no CA file was found.</param>
-    /// <param name="profile">The profile with the required SANs, or null to skip the SAN check.</param>
+    /// <param name="profile">Specifies the SANs that the certificate must have; null to skip the SAN check.</param>
     public EtcdCertificateStatus Of(EtcdCertificateStatus place, string pem, string? caPem, CertificateProfile? profile)
     {
         if (CertificateDocument.TryRead(pem, out string? problem) is not { } certificate)

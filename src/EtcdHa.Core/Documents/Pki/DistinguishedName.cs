@@ -2,7 +2,10 @@ using System.Formats.Asn1;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Encodes a subject as Go does for kubeadm: PrintableString values, with the organization before the common name.</summary>
+/// <summary>
+/// Encodes a certificate's subject name in the same way as kubeadm's Go code: each value is an ASN.1 PrintableString, and the organization
+/// comes before the common name.
+/// </summary>
 internal static class DistinguishedName
 {
     /// <summary>Returns the DER-encoded subject name for the certificate that <paramref name="profile"/> describes.</summary>

@@ -31,8 +31,9 @@ internal sealed record ExtensionValues
 
     public IReadOnlyList<AlternativeName> AlternativeNames { get; private init; } = [];
 
-    /// <exception cref="CryptographicException">An extension is damaged.</exception>
-    /// <exception cref="AsnContentException">An extension is damaged.</exception>
+    /// <summary>Parses the X.509 extensions of a certificate or a certificate request.</summary>
+    /// <exception cref="CryptographicException">An extension is malformed.</exception>
+    /// <exception cref="AsnContentException">An extension contains invalid ASN.1 data.</exception>
     public static ExtensionValues Of(IEnumerable<X509Extension> extensions)
     {
         ExtensionValues values = new();

@@ -6,7 +6,7 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Maps keys to kubeadm's key algorithms.</summary>
+/// <summary>Identifies the algorithm of a certificate's key, and maps it to one of the key algorithms that kubeadm supports.</summary>
 internal static class KeyAlgorithms
 {
     public const string NistP256 = "1.2.840.10045.3.1.7";

@@ -43,8 +43,9 @@ internal sealed record KubeadmCertificateRules
     public required TimeSpan CaBackdating { get; init; }
 
     /// <summary>
-    /// How far kubeadm backdates a leaf certificate's NotBefore time. The value is 5 minutes since Kubernetes 1.31
-    /// (kubernetes/kubernetes#124652). It is null in earlier versions, which use the NotBefore time of the CA certificate instead.
+    /// How long before the time of issue kubeadm sets the NotBefore time of a leaf certificate. The value is 5 minutes since Kubernetes
+    /// 1.31 (kubernetes/kubernetes#124652). The value is null for earlier versions, in which kubeadm copies NotBefore from the CA
+    /// certificate.
     /// </summary>
     public required TimeSpan? LeafBackdating { get; init; }
 
@@ -87,8 +88,8 @@ internal sealed record KubeadmCertificateRules
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>.</exception>
     public static KubeadmCertificateRules Of(EtcdTopology topology) => Of(KubernetesVersion.Parse(topology.KubernetesVersion));
 
-    // Checks whether a Kubernetes version includes a kubeadm change. "first" is the Kubernetes minor version that introduced the change.
-    // "backports" lists the patch releases of older minor versions that also received it.
+    // Checks whether kubeadm of the given Kubernetes version has a certain feature. The parameter "first" is the Kubernetes minor version
+    // that introduced the feature. The parameter "backports" lists the older Kubernetes patch releases to which the feature was backported.
     private static bool IsSince(KubernetesVersion version, int first, params (int Minor, int Patch)[] backports)
         => version.IsSince(first) || backports.Any(b => version.Major == 1 && version.Minor == b.Minor && version.Patch >= b.Patch);
 }

@@ -4,34 +4,35 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// The profiles of the five certificates that kubeadm's etcd phases create. Sources: kubeadm <c>phases/certs/certlist.go</c> and
-/// <c>util/pkiutil</c>. Version differences are in <see cref="KubeadmCertificateRules"/>.
+/// Defines the names and the required contents of the five certificates that kubeadm creates for etcd. The definitions follow kubeadm's
+/// <c>phases/certs/certlist.go</c> and <c>util/pkiutil</c>. <see cref="KubeadmCertificateRules"/> describes the differences between kubeadm
+/// versions.
 /// </summary>
 internal static class KubeadmCertificates
 {
     public const string CaName = "etcd/ca";
 
-    /// <summary>The CA's certificate relative to the certificates directory.</summary>
+    /// <summary>The path of the CA certificate, relative to the certificates directory.</summary>
     public const string CaCertificateFile = CaName + ".crt";
 
-    /// <summary>The CA's key relative to the certificates directory.</summary>
+    /// <summary>The path of the CA's private key, relative to the certificates directory.</summary>
     public const string CaKeyFile = CaName + ".key";
 
-    /// <summary>Base name of the server certificate, which etcd presents to clients.</summary>
+    /// <summary>The file name, without extension, of the server certificate that etcd presents to clients.</summary>
     public const string ServerName = "etcd/server";
 
-    /// <summary>Base name of the peer certificate, which members use to connect to each other.</summary>
+    /// <summary>The file name, without extension, of the peer certificate that members use to connect to each other.</summary>
     public const string PeerName = "etcd/peer";
 
-    /// <summary>Base name of the client certificate for health checks.</summary>
+    /// <summary>The file name, without extension, of the client certificate for etcd health checks.</summary>
     public const string HealthcheckClientName = "etcd/healthcheck-client";
 
-    /// <summary>Base name of the API server's client certificate.</summary>
+    /// <summary>The file name, without extension, of the client certificate that the API server uses to connect to etcd.</summary>
     public const string ApiServerClientName = "apiserver-etcd-client";
 
     /// <summary>
-    /// Base names of the certificates that etcd accepts as client certificates. The healthcheck client certificate is first, and exists on
-    /// every host that kubeadm set up.
+    /// The file names, without extension, of the certificates that etcd accepts from a client. The healthcheck-client certificate is listed
+    /// first; it exists on every host that kubeadm set up.
     /// </summary>
     public static IReadOnlyList<string> ClientNames { get; } = [HealthcheckClientName, ApiServerClientName, ServerName];
 
@@ -47,12 +48,15 @@ internal static class KubeadmCertificates
         return new(CaName, CaCommonName, names, [], ServerAuth: false, ClientAuth: false);
     }
 
-    /// <summary>Base names of the four leaf certificates, in kubeadm's order.</summary>
+    /// <summary>
+    /// The file names, without extension, of a member's four leaf certificates, in the order in which kubeadm creates them.
+    /// </summary>
     public static IReadOnlyList<string> LeafNames { get; } = [ServerName, PeerName, HealthcheckClientName, ApiServerClientName];
 
     /// <summary>
-    /// Returns the profiles of a member's four leaf certificates, in kubeadm's order. The server and peer SANs are the member's name,
-    /// <c>localhost</c>, the member's address, 127.0.0.1 and ::1, followed by the extra SANs of the member and the topology.
+    /// Returns the required contents of a member's four leaf certificates, in the order in which kubeadm creates them. The server and peer
+    /// certificates have these SANs: the member's name, <c>localhost</c>, the member's address, 127.0.0.1 and ::1. The extra SANs that are
+    /// configured for the member or for the whole topology come last.
     /// </summary>
     /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>: a SAN is neither an IP address nor a DNS name that kubeadm
     /// accepts, or the member's address is not an IP address. Also <c>KubernetesVersionInvalid</c>.</exception>
@@ -69,7 +73,7 @@ internal static class KubeadmCertificates
         ];
     }
 
-    /// <summary>Returns the profile of one of a member's leaf certificates.</summary>
+    /// <summary>Returns the required contents, such as the subject and the SANs, of one of a member's leaf certificates.</summary>
     public static CertificateProfile LeafOf(EtcdTopology topology, EtcdMember member, string name)
         => LeavesOf(topology, member).First(p => p.Name == name);
 

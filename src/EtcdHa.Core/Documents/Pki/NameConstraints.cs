@@ -66,7 +66,8 @@ internal sealed class NameConstraints
         private bool HoldsAddress(byte[] address) => Network.Length == 2 * address.Length
             && address.Select((part, i) => (part ^ Network[i]) & Network[address.Length + i]).All(differing => differing == 0);
 
-        // An empty domain matches every name. A domain with a leading dot matches only its subdomains.
+        // Checks whether a DNS name is within the domain of this name constraint. An empty domain matches every name. A domain with a
+        // leading dot matches only its subdomains.
         private bool HoldsName(string name) => Domain.Length == 0
             || name.Equals(Domain, StringComparison.OrdinalIgnoreCase)
             || name.EndsWith("." + Domain.TrimStart('.'), StringComparison.OrdinalIgnoreCase);

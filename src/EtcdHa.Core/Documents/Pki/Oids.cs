@@ -17,8 +17,9 @@ internal static class Oids
     public const string AnyExtendedKeyUsage = "2.5.29.37.0";
 
     /// <summary>
-    /// The X.509 extensions that EtcdHa does not read but that Go allows to be marked critical: CRL distribution points and the four policy
-    /// extensions. Key identifiers are not listed, because they must not be critical.
+    /// The OIDs of X.509 extensions that EtcdHa does not read, but that Go (and therefore etcd) accepts when they are marked critical.
+    /// These are the CRL distribution points extension and the four certificate policy extensions. The key identifier extensions are not
+    /// listed, because they must not be marked critical.
     /// </summary>
     public static readonly IReadOnlySet<string> KnownToGo = new HashSet<string>(StringComparer.Ordinal)
     {

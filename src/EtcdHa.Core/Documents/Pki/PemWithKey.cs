@@ -7,10 +7,13 @@ internal sealed class PemWithKey(CertificateProfile profile, string pem, byte[] 
 {
     public CertificateProfile Profile { get; } = profile;
 
-    /// <summary>The certificate or request as one PEM block, with 64 columns and LF line endings.</summary>
+    /// <summary>The certificate or certificate signing request as one PEM block, with 64 characters per line and LF line endings.</summary>
     public string Pem { get; } = pem;
 
-    /// <summary>The key as a PEM file's ASCII bytes: <c>RSA PRIVATE KEY</c> (PKCS#1) or <c>EC PRIVATE KEY</c> (SEC1).</summary>
+    /// <summary>
+    /// The private key in PEM format, as ASCII bytes. The PEM block is an <c>RSA PRIVATE KEY</c> (PKCS#1) or an <c>EC PRIVATE KEY</c>
+    /// (SEC1).
+    /// </summary>
     public ReadOnlyMemory<byte> KeyPem => keyPem;
 
     public void Dispose() => CryptographicOperations.ZeroMemory(keyPem);

@@ -18,8 +18,8 @@ internal static class SignatureAlgorithms
     private const string Sha512Pss = Pss + " with SHA-512";
 
     /// <summary>
-    /// Reads an AlgorithmIdentifier and returns its object identifier. For RSASSA-PSS with parameters that Go accepts, the result also
-    /// names the hash.
+    /// Reads the X.509 AlgorithmIdentifier of a signature, and returns the algorithm's object identifier (OID). For RSASSA-PSS, the name of
+    /// the hash algorithm is appended to the OID, provided that Go's crypto/x509 accepts the PSS parameters.
     /// </summary>
     /// <exception cref="AsnContentException">The AlgorithmIdentifier is damaged.</exception>
     public static string Read(AsnReader algorithm)

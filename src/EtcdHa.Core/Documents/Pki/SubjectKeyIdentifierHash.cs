@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// The hash algorithm that derives a CA's subject key identifier from its public key. Which algorithm kubeadm uses depends on the Go
-/// release that built it (golang/go#71746). Certificate checks must accept either algorithm, because a leaf certificate only copies the
-/// CA's identifier, however that was computed.
+/// The hash algorithm that derives a CA's subject key identifier from the CA's public key. Which algorithm kubeadm uses depends on the Go
+/// release that kubeadm was built with (golang/go#71746). EtcdHa's certificate checks must accept both algorithms, because a leaf
+/// certificate copies its CA's identifier regardless of the algorithm.
 /// </summary>
 internal enum SubjectKeyIdentifierHash
 {

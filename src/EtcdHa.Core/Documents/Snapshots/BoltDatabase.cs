@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal sealed class BoltDatabase
 {
-    // The maximum size in bytes of a bbolt page that this reader accepts. The limit leaves room for four entries of 10 MiB: bbolt may put
-    // four entries of any size on one page, and 10 MiB is the largest request size that etcd recommends.
+    // The maximum size in bytes of a bbolt page that this reader accepts. bbolt may put four entries on one page, however large they are.
+    // etcd recommends at most 10 MiB per request, so the limit allows a page with four entries of 10 MiB.
     private const int MaxPageLength = 48 << 20;
 
     // The maximum size in bytes of a branch page (an inner node of bbolt's B+ tree) that this reader accepts. A valid branch page is small,
@@ -20,7 +20,7 @@ internal sealed class BoltDatabase
     private const int MaxBranchLength = 1 << 20;
     private const int MaxTreeDepth = 32;
 
-    // etcd uses ten buckets, so a database that exceeds this limit is not an etcd database.
+    // The maximum number of buckets that this reader accepts. etcd uses only ten, so a database above this limit is not from etcd.
     private const int MaxBuckets = 100;
 
     private readonly Stream _stream;
@@ -30,7 +30,8 @@ internal sealed class BoltDatabase
     private long _usedCount;
     private byte[] _page;
 
-    /// <param name="stream">A seekable stream with the database at position 0.</param>
+    /// <summary>Opens a bbolt database for reading.</summary>
+    /// <param name="stream">A seekable stream in which the database starts at position 0.</param>
     /// <exception cref="SnapshotDamageException">The stream is not a bbolt database, or is truncated.</exception>
     public BoltDatabase(Stream stream, CancellationToken cancellationToken)
     {
@@ -64,7 +65,7 @@ internal sealed class BoltDatabase
     /// </summary>
     public long LengthRead => _usedCount * _meta.PageSize;
 
-    /// <summary>Returns the buckets in database order.</summary>
+    /// <summary>Returns the buckets of the bbolt database, in the order in which they are stored.</summary>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public IReadOnlyList<Bucket> Buckets()
     {
@@ -189,8 +190,8 @@ internal sealed class BoltDatabase
             throw SnapshotDamageException.Malformed(id, "is not a valid page of the bbolt database's B+ tree");
         }
 
-        // Copy the branch page, because reading its child pages overwrites the shared read buffer. Rent the copy from a pool, because a
-        // database has thousands of branch pages.
+        // Copy this branch page (an inner node of the B+ tree), because reading its child pages overwrites the buffer that holds it. Take
+        // the memory for the copy from an array pool, to avoid allocating for each of thousands of branch pages.
         byte[] own = ArrayPool<byte>.Shared.Rent(page.Bytes.Length);
         page.Bytes.CopyTo(own);
         var branch = new BoltPage(id, own.AsSpan(0, page.Bytes.Length), from, to);
@@ -270,7 +271,7 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>A bucket (a named collection of keys) in a bbolt database.</summary>
-    /// <param name="Value">The bytes that bbolt stores for the bucket. They start with a header that holds the ID of the bucket's root
-    /// page. If that ID is 0, the bucket has only one page, which follows the header.</param>
+    /// <param name="Value">The bytes that bbolt stores for the bucket. They start with a header that contains the ID of the bucket's root
+    /// page. An ID of 0 means that the bucket has a single page, which is stored directly after the header.</param>
     internal sealed record Bucket(string Name, byte[] Value);
 }

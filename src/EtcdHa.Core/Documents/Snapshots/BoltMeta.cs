@@ -17,6 +17,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
     private const uint Magic = 0xED0CDAED;
     private const uint Version = 2;
 
+    /// <summary>Reads both meta pages of a bbolt database, the file format in which etcd stores its data.</summary>
     /// <returns>The newest valid meta page, or null if neither meta page is valid.</returns>
     public static BoltMeta? Find(Stream stream)
     {
@@ -32,7 +33,9 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
         return found;
     }
 
-    /// <returns>The meta page at this position, or null if there is no valid meta page at this position.</returns>
+    /// <summary>
+    /// Reads a bbolt meta page at the given byte position in an etcd database. Returns null if no valid meta page is there.
+    /// </summary>
     public static BoltMeta? ReadAt(Stream stream, long position)
     {
         Span<byte> bytes = stackalloc byte[HeaderLength + SummedLength + sizeof(ulong)];
@@ -57,7 +60,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong
             BinaryPrimitives.ReadUInt64LittleEndian(meta[48..]));
     }
 
-    /// <summary>Sets the transaction ID of a valid meta page and updates the page's checksum.</summary>
+    /// <summary>Writes a new transaction ID into a valid meta page of a bbolt database, and updates the page's checksum.</summary>
     public static void Renumber(Span<byte> page, ulong transaction)
     {
         Span<byte> meta = page[HeaderLength..];

@@ -96,8 +96,8 @@ internal ref struct BoltPage
         };
     }
 
-    // Returns a range of the bbolt page's bytes. Throws if the range extends past the page or overlaps the range returned before it. The
-    // overlap check keeps a corrupt page from making the reader process the same bytes repeatedly.
+    // Returns a range of bytes from the bbolt page. Throws if the range extends past the end of the page, or overlaps the range from the
+    // previous call. Without the overlap check, a corrupt page could make the reader process the same bytes repeatedly.
     private ReadOnlySpan<byte> Take(long start, uint length)
     {
         if (start < _end || start + length > Bytes.Length)

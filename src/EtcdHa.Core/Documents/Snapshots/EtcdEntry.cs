@@ -9,7 +9,8 @@ internal readonly ref struct EtcdEntry
     private const int WireVarint = 0;
     private const int WireBytes = 2;
 
-    /// <exception cref="SnapshotDamageException">The bytes are not a valid etcd entry.</exception>
+    /// <summary>Parses one entry of the <c>key</c> bucket in etcd's database.</summary>
+    /// <exception cref="SnapshotDamageException">The entry's revision or content is malformed.</exception>
     public EtcdEntry(ReadOnlySpan<byte> revision, ReadOnlySpan<byte> record)
     {
         (Revision, IsDeletion) = ReadRevision(revision);
@@ -38,7 +39,7 @@ internal readonly ref struct EtcdEntry
     /// <summary>The key as an etcd client sees it, such as <c>/registry/pods/default/web</c>.</summary>
     public ReadOnlySpan<byte> Key { get; }
 
-    /// <summary>Whether the entry is a tombstone, which marks the key as deleted.</summary>
+    /// <summary>Whether this database entry records that an etcd key was deleted (a tombstone).</summary>
     public bool IsDeletion { get; }
 
     /// <summary>

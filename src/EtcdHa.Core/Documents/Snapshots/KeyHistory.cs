@@ -8,15 +8,15 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal sealed class KeyHistory
 {
-    // The maximum number of slots in the hash table of keys, which limits the table to 24 MB. A snapshot with more keys is read in several
-    // passes.
+    // The maximum number of slots in the hash table that tracks a snapshot's etcd keys. It limits the table to 24 MB. If the keys do not
+    // fit into the table, the snapshot is read in several passes.
     private const int MaxSlots = 1 << 21;
 
     private readonly Stream _snapshot;
     private readonly long _revision;
     private readonly CancellationToken _cancellationToken;
 
-    // One bit for each stored version of an etcd key in the snapshot. The bit is set if that version is outdated because the key was
+    // Marks the outdated versions of the snapshot's etcd keys, with one bit per stored version. A version is outdated if its key was later
     // deleted or overwritten.
     private readonly BitArray _outdated;
 
@@ -64,9 +64,9 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // The computed hash must equal the hash from etcd's HashKV call. Therefore, skip the old key versions that a compaction
-            // removes, even if the snapshot still contains them. Exception: if no key exists any more, etcd does hash the overwritten and
-            // deleted versions.
+            // Hash the same key versions as etcd's HashKV call, so that the two hashes can be compared. HashKV skips the old key versions
+            // that a compaction removes, even if they are still stored. There is one exception: if all keys have been deleted, HashKV
+            // includes the old versions.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
@@ -79,8 +79,8 @@ internal sealed class KeyHistory
         return hash.Value;
     }
 
-    // Finds the newest stored version of each etcd key in the snapshot. The two arrays form a hash table that receives the results. For
-    // each key, the table holds the position of the newest version in the snapshot, or -1 if the key was deleted.
+    // Finds the newest version of each etcd key in the snapshot, and stores the results in a hash table. The array "hashes" holds the hash
+    // of each key. The array "newest" holds the position of the key's newest version in the snapshot, or -1 if the key was deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {
         Read((number, revision, record) =>

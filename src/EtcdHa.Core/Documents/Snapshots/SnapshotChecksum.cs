@@ -9,8 +9,8 @@ internal static class SnapshotChecksum
     // SHA-256 checksum (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private const int SectorLength = 512;
 
-    // A tool that opens a snapshot file for writing adds empty bbolt transactions to it; for example, etcdutl hashkv adds one or two. The
-    // checksum verification tolerates at most this many added transactions.
+    // The maximum number of empty bbolt transactions that a snapshot file may have gained since it was saved, and still pass checksum
+    // verification. A tool adds such transactions when it opens the file for writing; for example, etcdutl hashkv adds one or two.
     private const int MaxTransactions = 4;
 
     /// <summary>Hashes a snapshot file, and verifies the checksum at the end of the file.</summary>
@@ -57,8 +57,8 @@ internal static class SnapshotChecksum
         {
             for (int i = 0; i < hashes.Length; i++)
             {
-                // Try one guess for the transaction IDs that the snapshot's two bbolt meta pages had when the snapshot was saved. In a
-                // newly saved snapshot, the ID in the second page is one less than the ID in the first page.
+                // The original transaction IDs in the snapshot's two bbolt meta pages are unknown, so each loop iteration hashes the pages
+                // with a different guess. In a newly saved snapshot, the ID in the second page is one less than the ID in the first page.
                 BoltMeta.Renumber(pages, newest - (ulong)i);
                 BoltMeta.Renumber(pages.AsSpan(first.PageSize), newest - (ulong)i - 1);
                 hashes[i].AppendData(pages);
@@ -73,8 +73,8 @@ internal static class SnapshotChecksum
         }
     }
 
-    // Feeds a byte range of the file into each hash. If the file is truncated during the read, this method stops early, and the checksum
-    // comparison fails later.
+    // Feeds a byte range of the snapshot file into each of the given hashes. If the file is truncated during the read, this method returns
+    // early without an error. The caller then detects the truncation as a checksum mismatch.
     private static void Append(Stream file, long start, long end, IncrementalHash[] hashes, CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[Math.Min(end - start, 1 << 20)];

@@ -10,7 +10,8 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <summary>Reads etcd's data from the bbolt buckets of a snapshot. The bucket layout is defined in etcd's server/storage/schema.</summary>
 internal sealed class SnapshotContent
 {
-    // etcd's JSON property names start with a lower-case letter and spell "URLs" in capitals.
+    // Ignore case when parsing the JSON that etcd stores in its database, because etcd capitalizes property names differently than C#. etcd
+    // starts them with a lower-case letter and spells "URLs" in capitals.
     private static readonly JsonSerializerOptions AnyCase = new() { PropertyNameCaseInsensitive = true };
 
     private readonly List<EtcdSnapshotMember> _members = [];

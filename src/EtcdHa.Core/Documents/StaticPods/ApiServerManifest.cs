@@ -77,8 +77,8 @@ internal sealed class ApiServerManifest
     private static IReadOnlyList<string> ServersOf(IEnumerable<(string Name, string Value)> flags)
         => [.. flags.Where(f => f.Name == ServersFlag).SelectMany(f => f.Value.Split(',', StringSplitOptions.RemoveEmptyEntries))];
 
-    // Splits a manifest line that contains a command-line argument into three parts: the text before the argument, the argument, and the
-    // text after the argument. Returns null unless the argument is a YAML list item on its own line.
+    // Finds one command-line argument of the API server in the manifest text. Returns the argument's line in three parts: the text before
+    // the argument, the argument itself, and the text after it. Returns null if the argument is not a YAML list item on its own line.
     private static (string Before, string Source, string After)? SourceOf(string[] lines, YamlScalar word)
     {
         string line = lines[word.Line - 1];
@@ -89,7 +89,7 @@ internal sealed class ApiServerManifest
         return source is null || before.Trim() != "-" ? null : (before, source, rest[source.Length..]);
     }
 
-    // Normalizes flag names as kube-apiserver does, which treats a_b as a-b.
+    // Parses the flags in the API server's command line. Like kube-apiserver, this method treats an underscore in a flag name as a hyphen.
     private static IEnumerable<Flag> FlagsOf(YamlScalar[] words)
     {
         for (int i = 0; i < words.Length; i++)

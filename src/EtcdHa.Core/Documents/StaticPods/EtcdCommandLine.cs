@@ -65,7 +65,8 @@ internal sealed class EtcdCommandLine
     }
 
     /// <summary>
-    /// Returns the flags of a command line in order, without leading dashes. As in Go's flag package, a flag without a value is true.
+    /// Returns the name and value of each flag in a command line, in order. The names have no leading dashes. A flag without a value gets
+    /// the value "true", as in Go's flag package.
     /// </summary>
     public static IEnumerable<(string Name, string Value)> Flags(IEnumerable<string> arguments)
     {

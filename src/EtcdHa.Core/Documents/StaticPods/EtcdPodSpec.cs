@@ -20,7 +20,7 @@ internal sealed partial record EtcdPodSpec
     public required string AdvertiseAddress { get; init; }
     public required string Image { get; init; }
 
-    /// <summary>Whether the flags that etcd 3.6 renamed use their new names.</summary>
+    /// <summary>Whether the manifest uses the new flag names. etcd 3.6 renamed some command-line flags.</summary>
     public required bool UsesCurrentFlagNames { get; init; }
 
     public required string DataDirectory { get; init; }
@@ -28,15 +28,17 @@ internal sealed partial record EtcdPodSpec
     public required IReadOnlyList<EtcdNameValue> ExtraArgs { get; init; }
     public required IReadOnlyList<EtcdEnvironmentVariable> ExtraEnvs { get; init; }
 
-    /// <summary>The URL made of the advertise address and port 2379. As in kubeadm, extra arguments do not affect it.</summary>
+    /// <summary>
+    /// The member's default client URL: its advertise address with port 2379. As in kubeadm, extra etcd arguments do not change this value.
+    /// </summary>
     public string AdvertiseClientUrl => "https://" + EtcdUrls.HostAndPort(AdvertiseAddress, 2379);
 
     /// <summary>kubeadm's <c>timeouts.controlPlaneComponentHealthCheck</c>: how long the startup probe may fail.</summary>
     public TimeSpan HealthCheckTimeout { get; init; } = DefaultHealthCheckTimeout;
 
-    /// <summary>Builds the pod specification from a configuration, as kubeadm does.</summary>
-    /// <param name="kubeadm">The version of kubeadm itself, or null to use the configuration's Kubernetes version.</param>
-    /// <exception cref="EtcdTopologyException">A version is invalid or unknown.</exception>
+    /// <summary>Builds the specification of the etcd pod from a kubeadm configuration, in the same way as kubeadm.</summary>
+    /// <param name="kubeadm">The kubeadm version to imitate. If null, the Kubernetes version in the configuration is used.</param>
+    /// <exception cref="EtcdTopologyException">The Kubernetes version or the kubeadm version is invalid or unknown.</exception>
     public static EtcdPodSpec Of(KubeadmEtcdConfig config, KubernetesVersion? kubeadm = null)
     {
         var kubernetes = KubernetesVersion.Parse(Required(config.KubernetesVersion, nameof(config.KubernetesVersion)));
@@ -62,8 +64,8 @@ internal sealed partial record EtcdPodSpec
     }
 
     /// <summary>
-    /// The endpoint for the kubelet's probes: the first URL in the last listen-metrics-urls argument (kubeadm util/staticpod
-    /// GetEtcdProbeEndpoint).
+    /// The endpoint to which the kubelet sends etcd's health probes. It is the first URL in etcd's listen-metrics-urls argument. If that
+    /// argument is repeated, the last occurrence counts. This matches GetEtcdProbeEndpoint in kubeadm's util/staticpod.
     /// </summary>
     public (string Host, int Port, string Scheme) ProbeEndpoint
     {
@@ -113,7 +115,7 @@ internal sealed partial record EtcdPodSpec
         }
     }
 
-    /// <summary>The environment variables, sorted by name. If several have the same name, the last one wins.</summary>
+    /// <summary>The environment variables of the etcd container, sorted by name. If a name is repeated, its last value is used.</summary>
     public IReadOnlyList<EtcdEnvironmentVariable> Environment =>
         [.. ExtraEnvs.GroupBy(e => e.Name, StringComparer.Ordinal).Select(g => g.Last()).OrderBy(e => e.Name, StringComparer.Ordinal)];
 
@@ -135,8 +137,8 @@ internal sealed partial record EtcdPodSpec
         string clientUrl = AdvertiseClientUrl;
         string peerUrl = "https://" + EtcdUrls.HostAndPort(AdvertiseAddress, 2380);
 
-        // Like kubeadm, remove a trailing slash from the certificates directory in the etcd flags. kubeadm keeps the slash in the pod's
-        // volumes and in the probe command.
+        // The path of the certificates directory may end with a slash. kubeadm removes that slash when it builds etcd's flags, so do the
+        // same here. (In the pod's volumes and in the probe command, kubeadm keeps the slash.)
         string certificates = CertificatesDirectory.TrimEnd('/') + "/etcd";
         return
         [
@@ -161,7 +163,8 @@ internal sealed partial record EtcdPodSpec
         ];
     }
 
-    // The subset of Go's net/url syntax that an etcd URL needs. A URL that does not match is treated as not set.
+    // Matches an etcd listen URL. The pattern covers only the part of Go's URL syntax (net/url) that etcd URLs need. If a URL does not
+    // match, EtcdHa behaves as if the URL had not been specified.
     [GeneratedRegex(
         @"\A(?<scheme>[A-Za-z][A-Za-z0-9+.-]*)://([^/?#@\s]*@)?(?<host>\[[^\]%\s]*\]|[^:/?#@%\[\]\s]*)(:(?<port>[0-9]*))?([/?#]\P{Cc}*)?\z",
         RegexOptions.CultureInvariant)]

@@ -152,8 +152,8 @@ internal sealed class EtcdPodWriter
     // Writes the liveness probe as kubeadm's util/staticpod does.
     private void LivenessProbe(EtcdPodSpec spec)
     {
-        // If the pod has no startup probe, the liveness probe gets a longer initial delay and Kubernetes' default period. A period of 0
-        // stands for that default.
+        // Choose the initial delay and the period of the liveness probe. If the pod has no startup probe, the initial delay is 15 seconds
+        // instead of 10, and the period is left at Kubernetes' default. The value 0 stands for the default period.
         (int initialDelay, int period) = spec.Shape.StartupPath is null ? (15, 0) : (10, 10);
         if (spec.Shape.ListensForMetrics)
         {

@@ -36,7 +36,8 @@ internal static partial class FlagOrder
         return [.. names.Select((name, i) => (name, names.Take(i).Count(earlier => earlier == name)))];
     }
 
-    // Matches the YAML list of etcd's flags in a manifest. One list item includes any following lines that are empty or indented further.
+    // Matches the YAML list of etcd's flags in a static pod manifest. A list item can span several lines: empty lines and more deeply
+    // indented lines belong to the item above them.
     [GeneratedRegex(@"(?<=\n  - command:\n    - etcd\n)(    - .*\n(?:(?:      .*)?\n)*)+", RegexOptions.CultureInvariant)]
     private static partial Regex FlagItems();
 }

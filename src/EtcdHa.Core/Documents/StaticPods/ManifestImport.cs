@@ -81,9 +81,9 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Returns the Kubernetes versions that may have generated the imported manifests. The candidates are the versions found on the hosts,
-    // and every version for which kubeadm installs the cluster's etcd image tag. If kubeadm never installs that tag, the newest patch
-    // release of each Kubernetes minor version is a candidate.
+    // Returns the Kubernetes versions whose kubeadm may have generated the cluster's etcd manifests. The candidates are the Kubernetes
+    // versions found on the hosts, and every Kubernetes version that uses the cluster's etcd image tag by default. If no Kubernetes version
+    // uses that tag by default, the newest patch release of each Kubernetes minor version is a candidate.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -210,9 +210,9 @@ internal static class ManifestImport
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // Returns the etcd flags from the member's manifest that must be imported as extra arguments. A flag that has kubeadm's default
-        // value is normally not imported. Such a flag is imported if it occurs more than once. It is also imported if it comes after
-        // kubeadm's alphabetically sorted flags, because newer kubeadm versions put extra arguments there.
+        // Returns the etcd flags in the member's manifest that must become extra arguments in the imported topology. A flag with kubeadm's
+        // default value is left out, with two exceptions. It is kept if it occurs more than once. It is also kept if it follows kubeadm's
+        // own alphabetically sorted flags, because newer kubeadm versions append the user's extra arguments after those flags.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -223,8 +223,8 @@ internal static class ManifestImport
                 && ((extrasComeLast && i > leading.Length) || !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1));
         }
 
-        // Checks whether an environment variable sets an option that the generated manifest also sets with a flag. The import drops such
-        // variables, because etcd exits if an option is set both ways.
+        // Checks whether an environment variable of an imported etcd pod sets an option that EtcdHa already sets with a command-line flag.
+        // Such a variable is left out of the imported topology, because etcd exits if an option is set by both a variable and a flag.
         private static bool IsFlag(EtcdEnvironmentVariable variable, EtcdNameValue[] defaults)
             => ArgumentRules.FlagOf(variable.Name) is { } flag && (ArgumentRules.IsOwned(flag) || defaults.Any(d => d.Name == flag));
 

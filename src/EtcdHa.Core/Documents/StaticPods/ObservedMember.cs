@@ -9,8 +9,8 @@ internal sealed record ObservedMember(
     string Source, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, string Manifest)
 {
     /// <summary>
-    /// The settings that the member's etcd process actually uses, for example from an etcd configuration file. Null if the member's static
-    /// pod manifest contains all the settings.
+    /// The effective settings of the member's etcd process, if some of them come from outside the static pod manifest, such as from an etcd
+    /// configuration file. Null if the manifest contains all the settings.
     /// </summary>
     public EtcdCommandLine? Settings { get; init; }
 
@@ -22,8 +22,8 @@ internal sealed record ObservedMember(
 }
 
 /// <summary>
-/// The information that the import of a running cluster needs in addition to the etcd manifests, such as the key algorithm. It includes
-/// hints about the Kubernetes version, because kubeadm generates identical manifests for several Kubernetes versions.
+/// The facts, such as the key algorithm, that Import-EtcdCluster needs but cannot read from the etcd manifests. They include hints about
+/// the Kubernetes version, because kubeadm generates identical manifests for several Kubernetes versions.
 /// </summary>
 internal sealed record ObservedSettings
 {

@@ -23,8 +23,8 @@ internal sealed record ExpectedFiles(
     IReadOnlyDictionary<string, StagedKey> Keys)
 {
     /// <summary>
-    /// Whether the check of a host's files passes both with and without the CA's private key on the host. True if the topology does not say
-    /// which host keeps that key.
+    /// Whether the CA's private key may be either present or absent on the host. True if the topology does not say which host keeps that
+    /// key.
     /// </summary>
     public bool IsCaKeyOptional { get; init; }
 }

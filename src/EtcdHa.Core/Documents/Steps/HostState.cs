@@ -21,12 +21,13 @@ internal sealed record PathState(PathKind Kind, string Owner, int Mode, string S
     public static PathState Absent { get; } = new(PathKind.Absent, "", 0, "", 0);
 }
 
-/// <param name="LoadState"><c>loaded</c>, <c>not-found</c> …</param>
-/// <param name="ActiveState"><c>active</c>, <c>activating</c>, <c>failed</c> …</param>
-/// <param name="SubState"><c>running</c>, <c>auto-restart</c> …</param>
-/// <param name="UnitFileState"><c>enabled</c>, <c>disabled</c> …</param>
-/// <param name="StartedAt">The start time of the main process, in Unix seconds by the host's clock, rounded up by less than 2 s. Zero if no
-/// process is running.</param>
+/// <summary>The state of a systemd unit on a host, as systemd reports it.</summary>
+/// <param name="LoadState">Whether systemd loaded the unit file, such as <c>loaded</c> or <c>not-found</c>.</param>
+/// <param name="ActiveState">The general state, such as <c>active</c>, <c>activating</c> or <c>failed</c>.</param>
+/// <param name="SubState">The detailed state, such as <c>running</c> or <c>auto-restart</c>.</param>
+/// <param name="UnitFileState">Whether the unit starts at boot, such as <c>enabled</c> or <c>disabled</c>.</param>
+/// <param name="StartedAt">When the unit's main process started, in Unix seconds by the host's clock. The value may be up to 2 s later than
+/// the real start. Zero if no process is running.</param>
 internal sealed record UnitState(
     string LoadState, string ActiveState, string SubState, string UnitFileState, long StartedAt, IReadOnlyList<string> Arguments)
 {

@@ -24,7 +24,8 @@ internal abstract record HostStep
 }
 
 /// <summary>
-/// The effect of a change on an etcd member that is running on the host. If several effects apply, the highest value wins.
+/// How a change to a host affects the etcd member that is running there. The values are ordered by severity. If a change has several
+/// effects, the most severe one is used.
 /// </summary>
 internal enum StepEffect
 {
@@ -40,7 +41,8 @@ internal enum StepEffect
     RestartsEtcd,
 
     /// <summary>
-    /// The change replaces the CA on the host. After etcd's next restart, the member and its peers and clients no longer trust each other.
+    /// The change replaces the CA certificate on the host. After etcd's next restart, this member no longer trusts its peers and clients,
+    /// and they no longer trust this member.
     /// </summary>
     ReplacesCa,
 }
@@ -64,28 +66,31 @@ internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, strin
     public override string Action => "Place file";
     public override string Target => Path;
 
-    /// <summary>Whether the file is in the SSH user's home directory. Root never writes files or follows links there.</summary>
+    /// <summary>
+    /// Whether the file is in the SSH user's home directory. In that directory, EtcdHa never writes files or follows symbolic links as
+    /// root.
+    /// </summary>
     public bool IsInHome => Path.StartsWith("~/", StringComparison.Ordinal);
 
     /// <summary>SHA-256 of the content in lower-case hex.</summary>
     public string Sha256 => Sha256Sum.Of(Content.Span);
 
     /// <summary>
-    /// The SHA-256 hash of a second version of the file that is as acceptable as the desired content; null if there is no such version. If
-    /// the file on the host has this hash, the file is not replaced.
+    /// The SHA-256 hash of an alternative file content that is also acceptable; null if only the desired content is acceptable. If the file
+    /// on the host has this hash, EtcdHa does not replace the file.
     /// </summary>
     public string? EquivalentSha256 { get; init; }
 
     /// <summary>
-    /// Checks whether a file with the given SHA-256 hash can stay as it is. That is true if the hash is that of the desired content, or
-    /// equals <see cref="EquivalentSha256"/>.
+    /// Checks whether an existing file on the host already has acceptable content, given the file's SHA-256 hash. The hash must equal
+    /// either the hash of the desired content or <see cref="EquivalentSha256"/>.
     /// </summary>
     public bool Matches(string? sha256) => sha256 is not null && (sha256 == Sha256 || sha256 == EquivalentSha256);
 }
 
 /// <summary>
-/// A step for a file whose content is not known yet, because the file will be generated later. The step is used only to inspect the file's
-/// path on the host and plan the change. It never writes the file.
+/// A placeholder in a plan for a file that will be generated later, so its content is not known yet. EtcdHa uses the placeholder to inspect
+/// the file's path on the host and to plan the change. The placeholder never writes the file.
 /// </summary>
 /// <param name="Owner"><see cref="HostStep.RootOwner"/> or <see cref="HostStep.SshUserOwner"/>.</param>
 internal sealed record PendingFileStep(string Path, string Owner, int Mode) : HostStep
@@ -95,9 +100,9 @@ internal sealed record PendingFileStep(string Path, string Owner, int Mode) : Ho
 }
 
 /// <summary>
-/// A step that moves a member's data aside, by adding a timestamp to the name of its directory. <see cref="StepComparer"/> never reports
-/// that this step is needed. Whether the move is needed depends on which cluster and member the data belongs to, and that class does not
-/// check this.
+/// A step that moves a member's etcd data out of the way, by adding a timestamp to the directory's name. <see cref="StepComparer"/> cannot
+/// decide whether the move is needed, because it does not check which cluster and member the data belongs to. It therefore never reports
+/// this step as needed.
 /// </summary>
 /// <param name="DataDirectory">The data directory. Its <c>member</c> subdirectory is moved.</param>
 /// <param name="LogDirectory">The write-ahead log directory. It is also moved if it is outside the data directory.</param>

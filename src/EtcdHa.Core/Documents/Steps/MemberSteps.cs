@@ -16,8 +16,8 @@ internal sealed record StagedFile(string RelativePath, ReadOnlyMemory<byte> Cont
 internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Content);
 
 /// <summary>
-/// Builds the lists of files, directories and systemd units (<see cref="HostStep"/>) that a member's host should have. Each list
-/// corresponds to one section of the kubeadm HA etcd guide.
+/// Describes the files, directories and systemd units that a member's host should have, as lists of <see cref="HostStep"/> objects. Each
+/// list corresponds to one section of the kubeadm HA etcd guide.
 /// </summary>
 internal static class MemberSteps
 {
@@ -60,8 +60,8 @@ internal static class MemberSteps
         ];
         return
         [
-            // The kubelet's files can share a directory, as they do with the default paths. Remove duplicate directories, so that each one
-            // is reported only once.
+            // The kubelet's drop-in and configuration file can be in the same directory, as they are by default. Remove duplicate
+            // directories, so that each directory is reported only once.
             .. directories.DistinctBy(d => d.Path),
             .. files,
             new UnitStep(KubeletUnit, [.. files.Select(f => f.Path)], KubeletFiles.IdentifyingArgument(options, settings)),
@@ -69,8 +69,8 @@ internal static class MemberSteps
     }
 
     /// <summary>
-    /// Returns the steps that copy a member's pki directory and kubeadmcfg.yaml to its host. The pki files get the same owner and modes as
-    /// with kubeadm.
+    /// Returns the steps that copy a member's pki directory and kubeadmcfg.yaml to the member's host. The certificates and keys get the
+    /// owner and file modes that kubeadm would give them.
     /// </summary>
     public static IReadOnlyList<HostStep> MemberFiles(EtcdTopology topology, IReadOnlyList<StagedFile> pki, string kubeadmConfig)
         => MemberFiles(topology, [.. pki.Select(f => new PlannedFile(f.RelativePath, f.Content))], kubeadmConfig);

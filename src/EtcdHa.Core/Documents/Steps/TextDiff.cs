@@ -40,8 +40,9 @@ internal static partial class TextDiff
         return text.EndsWith('\n') ? text[..^1] : text;
     }
 
-    // Hides secrets in a line of the diff. A hand-written kubeadm configuration may contain join tokens and keys. A drop-in may contain a
-    // proxy password, a secret environment variable or an HTTP header. initialClusterToken is not a secret.
+    // Hides secrets in one line of a file diff. A hand-written kubeadm configuration may contain join tokens and keys. A systemd drop-in
+    // may contain a proxy password, a secret environment variable or an HTTP header. The value of initialClusterToken stays visible,
+    // because it is not a secret.
     private static string WithoutSecret(string line) => Assigned().Replace(Secret().Replace(line, "$1(hidden)"), "(hidden)");
 
     [GeneratedRegex(

@@ -4,14 +4,17 @@ namespace EtcdHa.Core.Features.Backup;
 
 /// <summary>The retention policy, which decides which backups are kept.</summary>
 /// <param name="Last">The number of most recent backups to keep. At least one is always kept.</param>
-/// <param name="Hourly">The number of hours for which the newest backup is kept. Only hours that have a backup count.</param>
-/// <param name="Daily">Like <paramref name="Hourly"/>, for UTC days.</param>
-/// <param name="Weekly">Like <paramref name="Hourly"/>, for ISO weeks in UTC.</param>
+/// <param name="Hourly">The number of hourly backups to keep. An hourly backup is the newest backup of one hour. Hours without a backup are
+/// not counted.</param>
+/// <param name="Daily">The number of daily backups to keep. A daily backup is the newest backup of one day in UTC.</param>
+/// <param name="Weekly">The number of weekly backups to keep. A weekly backup is the newest backup of one ISO week in UTC.</param>
 internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Weekly)
 {
-    /// <summary>Returns the backups to delete. The policy applies to each cluster separately.</summary>
-    /// <param name="isIntact">Checks the integrity of a backup that is recorded as verified. The newest intact backup is always kept. If a
-    /// cluster has no intact backup, all of its backups are kept.</param>
+    /// <summary>
+    /// Returns the backups that the retention policy does not keep. The backups of each cluster are evaluated separately. A cluster's
+    /// newest intact backup is always kept. If a cluster has no intact backup, all of its backups are kept.
+    /// </summary>
+    /// <param name="isIntact">A function that checks whether a previously verified backup is still intact.</param>
     public IReadOnlyList<EtcdBackup> SelectForDeletion(IEnumerable<EtcdBackup> backups, Func<EtcdBackup, bool> isIntact)
         => [.. backups.OrderByDescending(b => (b.Time, b.Revision)).GroupBy(b => b.ClusterId)
             .SelectMany(g => SelectForDeletionInCluster([.. g], isIntact))];
@@ -36,8 +39,8 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         bool IsReliable(EtcdBackup backup)
             => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isIntact(backup);
 
-        // Picks one backup to keep for each hour, day or week. If such a period has several backups, this function checks their integrity
-        // again and picks the newest intact backup. The check is needed because the period's other backups will be deleted.
+        // Picks one backup to keep for each hour, day or week. If a period has several backups, the newest one that still passes an
+        // integrity check is picked. The check matters because the other backups of that period will be deleted.
         IEnumerable<EtcdBackup> NewestOfEach(int count, Func<DateTime, string> period)
             => backups.GroupBy(b => period(b.Time.UtcDateTime)).Take(count).Select(g => g.Count() == 1 ? g.First()
                 : g.FirstOrDefault(IsReliable) ?? g.FirstOrDefault(b => b.IsVerified) ?? g.First());

@@ -18,7 +18,8 @@ internal sealed class BackupSchedule(ClusterContext context)
     private static readonly TimeSpan BackupTime = TimeSpan.FromMinutes(31);
 
     /// <summary>Queries each host once for the status of its scheduled backups. Changes nothing.</summary>
-    /// <param name="queryLimit">Stops the wait. Hosts that have not answered by then are reported as Unknown.</param>
+    /// <param name="queryLimit">A token that stops waiting for the hosts. A host that has not answered when this token is canceled gets the
+    /// status Unknown.</param>
     public static async Task<EtcdBackupSchedule> ObserveAsync(
         EtcdTopology topology, ClusterHosts hosts, TimeProvider clock, CancellationToken cancellationToken,
         CancellationToken queryLimit = default)
@@ -113,11 +114,12 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Updates the backup timers after a membership change, because each host's backup time depends on the member list. Also takes a backup
-    /// if the newest backup is older than the backup interval. A failure on a host is only a warning, because the membership change has
-    /// already succeeded.
+    /// Updates the hosts' backup timers after a membership change, because each host's backup time depends on the member list. Also takes a
+    /// backup if the newest backup is older than the backup interval. A failure on a host is only a warning, because the membership change
+    /// has already succeeded.
     /// </summary>
-    /// <returns>The topology, as returned by <see cref="AdoptAsync"/>.</returns>
+    /// <returns>The topology. If it had no backup schedule, the schedule found on the hosts is added (see
+    /// <see cref="AdoptAsync"/>).</returns>
     public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         current = await AdoptAsync(current, members, cancellationToken);
@@ -175,8 +177,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         return [.. changed];
     }
 
-    // Starts the backup service on the given members' hosts immediately. The service starts on the etcd leader's host first. The other
-    // hosts then see that a recent backup exists, and do not take another.
+    // Runs the backup service now on the given members' hosts. The etcd leader's host goes first and takes the backup. When the service
+    // then runs on the other hosts, it finds that recent backup and takes no second one.
     private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdMember> followers = [];
@@ -198,8 +200,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // Returns the backup status of one host, including its latest backup. A backup that a wrong clock dated in the future must not be
-    // reported instead of the backup that was really taken last.
+    // Returns the backup status of one host, including the time of its latest backup. A wrong clock can date a backup in the future. A
+    // backup dated more than an hour in the future counts as the latest only if the host has no other backup.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing

@@ -31,8 +31,8 @@ internal sealed class BackupScheduleProcedure(
             : $"Back up {Topology} every {GoDuration.Format(schedule.Interval)} with a systemd timer, and keep the last "
                 + $"{schedule.KeepLast} backups";
 
-        // Lock only the hosts that are reachable. A majority of the hosts is not required, because changing the backup timers stops no etcd
-        // member.
+        // Lock the reachable hosts, and continue even if they are a minority of the cluster. This is safe because changing the backup
+        // timers does not stop any etcd member.
         return Task.FromResult(new ProcedurePlan(summary, [change]) { Lock = token => Context.LockReachableAsync(members, token) });
     }
 

@@ -73,8 +73,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // The backups with the highest etcd revisions are downloaded first. Also download the backup that was taken last, even if its
-        // revision is lower. That backup may hold the current data, because a manual restore can reset the cluster to a lower revision.
+        // Find the backup that was taken last, so that it is downloaded in addition to the backups with the highest etcd revisions. After a
+        // manual restore, the last backup may hold the current data even though its revision is lower.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -94,10 +94,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Skip a backup on the host if the workstation already has a copy. A local backup counts as a copy if it has the same cluster
-            // ID and time, and the same or a higher etcd revision. The revision is compared because two backups can be taken in the same
-            // second. A higher local revision is accepted because the host reads the revision for its file name before it takes the
-            // snapshot.
+            // Do not download a backup if the workstation already has a copy. A copy has the same cluster ID and time as the backup on the
+            // host. Two backups can have the same time, so the etcd revision is compared too. The copy's revision may be higher than the
+            // revision in the host's file name, because the host chooses the file name before it takes the snapshot.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -190,8 +189,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Moves a downloaded backup from its temporary folder to its final path. If the move fails, the downloaded snapshot is kept, because
-    // the cluster might be lost before another snapshot can be taken.
+    // Moves a downloaded backup from its temporary folder to its final path. If the move fails, the snapshot file is not deleted, because
+    // there may be no chance to take another snapshot.
     private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
     {
         string snapshot = Path.Combine(part, SnapshotName);
@@ -258,9 +257,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // Discard this snapshot and take one from the next member if this snapshot is damaged. Do the same if its data differs from
-                // the other members' data, but only if the next member is healthy and at least three members are healthy. With fewer than
-                // three, no majority shows which data is correct.
+                // Discard the snapshot and try the next member in two cases. First, the snapshot is damaged. Second, its data differs from
+                // the other members' data, and at least three members are healthy, including the next one. Three are needed because only a
+                // majority shows which data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))

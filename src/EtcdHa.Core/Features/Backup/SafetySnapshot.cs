@@ -3,13 +3,13 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>The snapshot that a procedure saves in the staging folder before a risky change.</summary>
+/// <summary>
+/// Saves an etcd snapshot in the staging folder as a precaution, before an operation makes a risky change to the cluster.
+/// </summary>
 internal static class SafetySnapshot
 {
-    /// <summary>
-    /// Returns the phase (a named part of an operation's plan) that saves a snapshot in the staging folder before a risky change.
-    /// </summary>
-    /// <param name="apply">The function that performs the phase. It must call <see cref="SaveAsync"/> or
+    /// <summary>Returns the plan entry that saves an etcd snapshot in the staging folder before a risky change.</summary>
+    /// <param name="apply">The function that runs when the plan entry is executed. It must call <see cref="SaveAsync"/> or
     /// <see cref="SaveOrRefuseAsync"/>.</param>
     public static Phase Phase(string id, ClusterContext context, PhaseStep apply) => new(id, "Save and verify a snapshot")
     {
@@ -41,7 +41,10 @@ internal static class SafetySnapshot
         }
     }
 
-    /// <summary>Calls <see cref="SaveAsync"/>, and turns a failure into an error that recommends -SkipSnapshot.</summary>
+    /// <summary>
+    /// Saves an etcd snapshot in the staging folder before a risky change. If the snapshot fails, throws an error that tells the operator
+    /// about -SkipSnapshot.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>SafetySnapshotFailed</c>.</exception>
     public static async Task SaveOrRefuseAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
     {

@@ -52,8 +52,8 @@ internal static class SnapshotFile
     }
 
     /// <summary>
-    /// Creates the error for a complete snapshot that could not be renamed from its temporary path. The error's Subject is the temporary
-    /// path.
+    /// Creates the error that reports that a complete snapshot file could not be moved from its temporary path to its final path. The
+    /// error's Subject property holds the temporary path.
     /// </summary>
     public static EtcdStagingException NotRenamed(string kept, string target, Exception cause)
         => new(cause, EtcdError.SnapshotRenameFailed, kept, target, cause.Message.TrimEnd('.'));

@@ -47,9 +47,9 @@ internal static class SnapshotVerifier
             }
         }
 
-        // Query each member's data hash at the snapshot's revision. Each hash comes with a compact revision, which is -1 if etcd has never
-        // compacted. If that compact revision is lower than the snapshot's, ignore the hash, because it covers history that the snapshot
-        // lacks. This happens when the member has just compacted to the queried revision.
+        // Ask each member for its data hash at the snapshot's revision. With the hash, the member reports the revision up to which the
+        // hashed history was compacted (-1 if never). Ignore a hash whose compact revision is lower than the snapshot's, because that hash
+        // covers history that the snapshot lacks. A member can return such a hash just after it has compacted to the snapshot's revision.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
         EtcdDataHash[] hashes =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
@@ -109,8 +109,8 @@ internal static class SnapshotVerifier
         };
     }
 
-    // Computes the data hash that etcd would report for the snapshot's latest revision, after a compaction to compactRevision. A
-    // compactRevision of -1 means that etcd has never compacted.
+    // Computes the data hash that etcd would report for a snapshot's latest revision, assuming that etcd last compacted its history at
+    // compactRevision. A compactRevision of -1 means that etcd has never compacted.
     private static uint? HashOf(EtcdSnapshot snapshot, long compactRevision, CancellationToken cancellationToken)
     {
         if (Math.Max(compactRevision, 0) == (snapshot.CompactRevision ?? 0))
@@ -122,7 +122,8 @@ internal static class SnapshotVerifier
         return new KeyHistory(file, RevisionOf(snapshot), snapshot.Entries ?? 0, cancellationToken).Hash(compactRevision);
     }
 
-    // An etcd without keys is at revision 1. Never return 0, which etcd reads as "the latest revision".
+    // Returns the etcd revision of a snapshot, which is at least 1. An etcd without keys is at revision 1, and in a request to etcd,
+    // revision 0 would mean "the latest revision".
     private static long RevisionOf(EtcdSnapshot snapshot) => Math.Max(1, Math.Max(snapshot.Revision ?? 0, snapshot.CompactRevision ?? 0));
 
     private static FileStream Open(string path)

@@ -5,8 +5,9 @@ using static EtcdHa.EtcdCaRotationPhase;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Replaces the CA of a running cluster without an outage, in three phases: trust both CAs, reissue the certificates, remove the old CA. A
-/// rollback runs the same phases with the two CAs swapped. <see cref="CaRotator"/> implements the actions.
+/// Replaces the CA of a running cluster without an outage. First, the members are made to trust both the old and the new CA. Next, their
+/// certificates are reissued by the new CA. Finally, the old CA is removed. A rollback does the same with the two CAs swapped. This class
+/// defines the order of the actions, and <see cref="CaRotator"/> performs them.
 /// </summary>
 internal sealed class CaRotationProcedure(ClusterContext context, RotationRequest request) : Procedure<RotationState>(context)
 {
@@ -91,20 +92,19 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected to etcd")
         {
-            // Refuse to start a CA rotation while unknown clients are connected to etcd, because they could lose access. Do not refuse to
-            // start a rollback for this reason. A rollback begins by making the members trust both CAs again, which gives those clients
-            // access.
+            // Refuse to start a CA rotation while clients that EtcdHa does not know are connected to etcd, because the rotation could lock
+            // them out. A rollback skips this check: it first makes the members trust both CAs again, so those clients can connect.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // Copy the old and the new CA certificate to the control plane hosts again. Both were already copied at the start of the CA
-        // rotation. However, a control plane host that was added to the topology after that has only one of the two certificates.
+        // Copy the old and the new CA certificate to the control plane hosts a second time. The first copy was made at the start of the CA
+        // rotation. A control plane host that was added to the topology later missed that copy, and has only one of the two certificates.
         CopyToControlPlane("copy-both-cas", "Copy the old and the new CA certificate to the control plane", state)
             .When(request.Phase == Reissue && state.IsBeforeSigning),
 
-        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. In a rollback, that CA is the
-        // old CA. A rollback therefore needs this restart only if the old CA had already been removed from the API servers.
+        // Restart the API servers, so that they trust the CA that will sign the members' next certificates. A rollback signs with the old
+        // CA. The API servers still trust the old CA unless it has been removed from them, so a rollback restarts them only in that case.
         RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldCaRemoved)),
         new Phase("keep-old-key", "Save a copy of the old CA's private key on the host that has the key, to allow a rollback")
         {
@@ -144,15 +144,15 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy a CA file that contains only {Target} to the control plane", state),
 
-        // If the CA that is being replaced has expired, restart the API servers so that they load its replacement. An earlier, interrupted
-        // CA rotation may have left them trusting only the expired CA.
+        // If the CA that is being replaced has expired, restart the API servers so that they load the CA that replaces it. After an
+        // interrupted CA rotation, the running API servers may trust only the expired CA.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
         CompareData(),
         DeleteOldKey(),
     ];
 
-    // Returns the phases that replace an expired CA. All members get the new CA at the same time instead of one by one. There is no
-    // availability to protect, because members with an expired CA already reject all clients.
+    // Returns the actions that replace an expired CA. All members get the new CA at the same time instead of one by one. This causes no
+    // additional outage, because members with an expired CA already reject all clients.
     private Phase[] ReplaceExpiredCa(RotationState state) =>
     [
         new("replace-certificates", "Give every member the new CA and new certificates")

@@ -13,8 +13,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Implements the individual steps of a CA rotation for <see cref="CaRotationProcedure"/>. Each step skips work that is already done. To
-/// detect such work, a step reads the staging folder and tests which CAs the members accept.
+/// Performs the individual steps of a CA rotation for <see cref="CaRotationProcedure"/>. Each step skips work that is already done. A step
+/// finds out what is already done by reading the staging folder and by testing which CAs the members trust.
 /// </summary>
 internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
@@ -47,8 +47,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return new() { IsCleanupOnly = true };
         }
 
-        // Before connecting to any control plane host, check that -Phase requests a stage of the CA rotation that may run next.
-        // RotationOrder.Of throws if the requested stage is out of order.
+        // A CA rotation has three stages, which must run in order. RotationOrder.Of throws if the -Phase parameter requests a stage out of
+        // order. Check this first, before connecting to any control plane host.
         EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Phase, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
@@ -125,8 +125,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // Check for etcd clients that EtcdHa does not know, because they would lose access when the CA changes. A rollback skips this check
-        // while the old CA is still trusted, because it returns to the CA that those clients already use.
+        // Check for etcd clients that EtcdHa does not know, because they would lose access when the CA changes. Skip this check if the
+        // rotation is being rolled back and the members still trust the old CA. Those clients use the old CA, so they keep their access.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
@@ -140,7 +140,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Checks that the CA that is being replaced can be removed: no unknown client is connected, and all members use reissued certificates.
+    /// Checks that the members can safely stop trusting the outgoing CA of a CA rotation. All members must use certificates from the
+    /// incoming CA. In addition, EtcdHa must know every etcd client that is connected.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToRemoveCaAsync(RotationState state, CancellationToken cancellationToken)
@@ -188,10 +189,12 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         cancellationToken);
 
     /// <summary>
-    /// Makes the members trust the CAs that the given phase of the CA rotation requires. etcd reads the CA file only at startup, so each
-    /// member is restarted. A member that an interrupted command already restarted is skipped.
+    /// Installs on every member the CA certificates that it must trust at the given stage of the CA rotation. Then restarts each member,
+    /// because etcd reads its CA file only at startup. If an earlier, interrupted command already restarted a member, that member is not
+    /// restarted again.
     /// </summary>
-    /// <param name="areCutOff">Whether the members reject all clients. If so, they all restart together.</param>
+    /// <param name="areCutOff">Whether the members currently reject all clients. If true, all members are restarted at the same
+    /// time.</param>
     public async Task TrustAsync(EtcdCaRotationPhase phase, bool areCutOff, CancellationToken cancellationToken)
     {
         await ForEachAsync(RequireKnownCasAsync, cancellationToken);
@@ -252,7 +255,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         return ForEachAsync(_files.PlaceAsync, cancellationToken);
     }
 
-    /// <summary>Reissues the certificates that were signed by the CA that is being replaced. Then verifies every member.</summary>
+    /// <summary>
+    /// Replaces the members' certificates from the outgoing CA of a CA rotation with certificates from the incoming CA. Then verifies every
+    /// member.
+    /// </summary>
     public async Task ReissueAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
@@ -361,16 +367,16 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // A connection to the client port counts as an etcd client, unless it comes from the member's own address. Other
-                    // members need not be filtered out, because they connect to the peer port.
+                    // Count every address that is connected to etcd's client port as a client, except this member's own address. The other
+                    // members do not appear here, because they connect to the peer port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // An API server on the member's own host connects from the member's address, so it was not counted as an etcd client above.
-                // Detect such an API server by its running process instead.
+                // An API server that runs on the member's own host connects to etcd from the member's own address. The loop above ignores
+                // connections from that address, so look for a running API server process instead.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -428,8 +434,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    // Returns, by member name, the certificates that the CA rotation must still replace. A certificate must be replaced if it was not
-    // signed by the CA that the rotation switches to, or if the running etcd presents a different certificate than the file contains.
+    // Returns, by member name, the certificates that the CA rotation must still replace. A certificate must be replaced in two cases.
+    // Either the incoming CA did not sign it, or the running etcd presents a certificate that differs from the certificate file.
     private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;

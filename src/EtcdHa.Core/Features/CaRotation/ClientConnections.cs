@@ -22,7 +22,9 @@ internal static class ClientConnections
         $"sed -n 's/^ *[0-9]*: {ends} 01 .*/{name}|\\1/p' /proc/net/tcp /proc/net/tcp6 2>/dev/null || :",
         answer => [.. answer.Values(name).Select(ListeningSocket.ReadAddress).Distinct()]);
 
-    /// <summary>Returns the workstation's addresses. The module's own connections to the members come from these.</summary>
+    /// <summary>
+    /// Returns the workstation's IP addresses. They identify EtcdHa's own connections among the clients of an etcd member.
+    /// </summary>
     public static IEnumerable<IPAddress> WorkstationAddresses()
         => NetworkInterface.GetAllNetworkInterfaces().SelectMany(i => i.GetIPProperties().UnicastAddresses).Select(a => a.Address);
 

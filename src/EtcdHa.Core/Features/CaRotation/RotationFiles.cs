@@ -23,8 +23,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         => session.QueryAsync(TextOf(path), cancellationToken);
 
     /// <summary>
-    /// Checks whether the CA that the CA rotation replaces has expired, according to the host's clock. Before a rotation has started, the
-    /// method instead checks whether every certificate in the host's etcd CA file has expired.
+    /// Checks whether the cluster's old CA has expired, according to the host's clock. During a CA rotation, the old CA is the one being
+    /// replaced. If no rotation has started yet, the old CA counts as expired if every certificate in the host's etcd CA file has expired.
     /// </summary>
     public async Task<bool> HasExpiredAsync(HostSession session, CancellationToken cancellationToken)
     {
@@ -49,8 +49,9 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     }
 
     /// <summary>
-    /// Compares the CA certificate and CA key on a member's host with the copies in the staging folder. If the topology sets caKeyHost,
-    /// only that member's host should have the CA key. Otherwise, every host that already has a CA key should have it.
+    /// Compares the CA certificate and CA key on a member's host with the copies in the staging folder. If the topology sets caKeyHost, the
+    /// CA key is compared only on the host of that member. If caKeyHost is not set, the CA key is compared on every host that already has a
+    /// CA key.
     /// </summary>
     public async Task<(HostState State, IReadOnlyList<StepChange> Changes)> CompareAsync(
         EtcdMember member, HostSession session, CancellationToken cancellationToken)

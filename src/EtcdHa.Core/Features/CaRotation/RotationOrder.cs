@@ -9,13 +9,13 @@ internal static class RotationOrder
         [EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue, EtcdCaRotationPhase.RemoveOldCa];
 
     /// <summary>
-    /// Returns the phases of a CA rotation (TrustBoth, Reissue, RemoveOldCa) that have to run. If all phases are requested, an interrupted
-    /// rotation resumes by repeating the phase that was started last. Repeating a phase is safe, because each phase skips work that is
-    /// already done.
+    /// Returns the stages of a CA rotation that have to run. The stages are TrustBoth, Reissue and RemoveOldCa, in that order. If the user
+    /// requests all stages and an earlier rotation was interrupted, the list begins with the stage that was started last. Repeating that
+    /// stage is safe, because each stage skips work that is already done.
     /// </summary>
-    /// <param name="begun">The phase that was started last, or null if no rotation is in progress.</param>
+    /// <param name="begun">The stage that was started last, or null if no rotation is in progress.</param>
     /// <param name="isRollback">Whether the rotation is being rolled back.</param>
-    /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>: the requested phase is out of order.</exception>
+    /// <exception cref="EtcdClusterException"><c>CaRotationOutOfOrder</c>: the requested stage cannot run next.</exception>
     public static IReadOnlyList<EtcdCaRotationPhase> Of(EtcdCaRotationPhase? begun, EtcdCaRotationPhase requested, bool isRollback)
     {
         EtcdCaRotationPhase first = begun ?? EtcdCaRotationPhase.TrustBoth;

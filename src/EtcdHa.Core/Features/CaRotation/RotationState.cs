@@ -10,7 +10,7 @@ internal sealed record RotationState
     /// </summary>
     public EtcdCaRotationPhase? Begun { get; init; }
 
-    /// <summary>Whether the rotation is complete except for deleting the old CA's files from the staging folder.</summary>
+    /// <summary>Whether the only remaining task of the CA rotation is to delete the old CA's files from the staging folder.</summary>
     public bool IsCleanupOnly { get; init; }
 
     /// <summary>Whether the staging folder has the CA certificate. If not, the certificate must be copied from the hosts.</summary>

@@ -21,7 +21,8 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
     public bool CanProbeBothCas => _probes.HasBothCas;
 
     /// <summary>
-    /// Tests once, without retries, whether a member accepts client certificates from the old CA and the new CA as expected.
+    /// Tests whether a member trusts the CAs that it should trust at this point of a CA rotation. The test connects with client
+    /// certificates from the old CA and from the new CA, and is not retried.
     /// </summary>
     /// <returns>The results of the test connections, and a description of the failure. The description is null on success.</returns>
     public async Task<(IReadOnlyList<EtcdCaProbe> Probes, string? Wrong)> TryAsync(
@@ -53,10 +54,11 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     public void Dispose() => _probes.Dispose();
 
-    // Returns whether a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation. The target CA is the CA
-    // that remains when the rotation ends. After the TrustBoth stage, the member must accept both the old and the new CA. After the Reissue
-    // stage, it must accept the target CA; the other CA is ignored, because in a rollback some members may never have trusted it. After the
-    // RemoveOldCa stage, the member must accept only the target CA.
+    // Returns whether a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation. The "target CA" is the
+    // new CA, or the old CA in a rollback. The correct behavior depends on the stage that the rotation has completed:
+    // - TrustBoth: the member must accept certificates from both CAs.
+    // - Reissue: the member must accept the target CA. It may reject the other CA, which it may never have trusted before a rollback.
+    // - RemoveOldCa: the member must accept the target CA and reject the other CA.
     private bool IsUnexpected(EtcdCaProbe probe) => phase switch
     {
         EtcdCaRotationPhase.TrustBoth => !probe.IsAccepted,
@@ -64,9 +66,9 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
         _ => probe.IsAccepted != probe.IsTargetCa,
     };
 
-    // Creates the test connections that verify a phase of a CA rotation. After the members' certificates are reissued, the connections
-    // trust only the CA that remains when the rotation ends. A successful connection then also proves that this CA signed the member's
-    // certificate.
+    // Creates the TLS clients that test which CAs the members trust during a CA rotation. Once the members' certificates have been
+    // reissued, these clients trust only the new CA (the old CA in a rollback). A successful connection then also proves that the member
+    // presents a certificate from that CA.
     private static CaProbes Probes(EtcdCaRotationPhase phase, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts)
     {
         string trust = phase == EtcdCaRotationPhase.TrustBoth ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;

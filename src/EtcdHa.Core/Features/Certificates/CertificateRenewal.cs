@@ -32,13 +32,13 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. The value is true even if
-    // only one member's keys are missing, because the other members' keys may be leftovers of an interrupted renewal.
+    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. One member with missing
+    // keys is enough to make this true. In that case, any keys that the folder still has may just be leftovers of an interrupted renewal.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
     /// <summary>
-    /// Whether the topology was edited for this certificate renewal. If so, the renewal also applies the edited topology to the staging
-    /// folder and to the kubeadm configuration on the hosts.
+    /// Whether this certificate renewal uses a changed topology, for example one with additional SANs. If true, the renewal also saves the
+    /// changed topology in the staging folder, and updates the kubeadm configuration on the hosts.
     /// </summary>
     public bool IsTopologyNew { get; init; }
 
@@ -49,7 +49,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     /// <summary>
     /// Inspects the members and their hosts before a certificate renewal, and throws if the renewal cannot succeed. Changes nothing.
     /// </summary>
-    /// <param name="names">The certificates to consider for renewal, named as kubeadm names their files but without the extension.</param>
+    /// <param name="names">The certificates to consider for renewal. Each name is kubeadm's file name without the extension, such as
+    /// <c>etcd/server</c>.</param>
     /// <param name="within">If set, a certificate is selected for renewal only if it is invalid or expires within this time.</param>
     /// <param name="mustSign">Whether the CA key must already be in the staging folder.</param>
     /// <exception cref="HostsFailedException">A host is unreachable or fails a check.</exception>
@@ -118,13 +119,13 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Renews one member's certificates and verifies the renewal. Waits until the member presents the new certificates and accepts the new
-    /// client certificate. Also waits until all previously healthy members are healthy again.
+    /// Renews one member's certificates, and verifies that the renewal worked. The method waits until the member presents its new
+    /// certificates and accepts connections with the renewed client certificate. It also waits until every member that was healthy before
+    /// the renewal is healthy again.
     /// </summary>
     /// <returns>One result per renewed certificate.</returns>
     /// <exception cref="EtcdCertificateException"><c>CertificateNotReloaded</c>: the process on the member's port does not use the renewed
     /// certificate files.</exception>
-    /// <exception cref="EtcdTimeoutException"><c>RenewalVerificationFailed</c>.</exception>
     /// <exception cref="EtcdTimeoutException"><c>RenewalVerificationFailed</c>.</exception>
     public async Task<IReadOnlyList<EtcdCertificateRenewal>> RenewAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
@@ -162,8 +163,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Replaces one member's certificates, without checking afterwards that etcd uses them. Use this method when that check is impossible,
-    /// because etcd rejects all clients until its next restart.
+    /// Replaces one member's certificates, and does not verify that etcd uses the new ones. This method is for a member that rejects all
+    /// clients until it is restarted. Such a member cannot be verified yet.
     /// </summary>
     public async Task ReplaceAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
@@ -172,8 +173,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Deletes the renewed private keys from the staging folder, for each member whose host has received its keys. Deletes nothing if the
-    /// staging folder already held the members' private keys before the certificate renewal.
+    /// Deletes each member's renewed private keys from the staging folder, once the keys have been copied to the member's host. If the
+    /// staging folder already stored the members' private keys before the certificate renewal, the renewed keys are kept there too.
     /// </summary>
     public void Dispose()
     {
@@ -357,9 +358,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    // Returns the client credentials with which EtcdHa queries a member after a certificate renewal. If the renewal included the member's
-    // healthcheck-client certificate, that certificate is used. If not, that certificate may have expired, so a temporary client
-    // certificate is issued where possible.
+    // Returns the client credentials with which EtcdHa queries a member after a certificate renewal. If the member's healthcheck-client
+    // certificate was just renewed, it is used. A healthcheck-client certificate that was not renewed may have expired. In that case, this
+    // method issues a temporary client certificate if it can.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;

@@ -10,8 +10,8 @@ internal static class MemberCertificates
     /// Returns the status of each certificate file on a member's host, and of each certificate that the member presented in a TLS
     /// handshake. The status of a file also shows whether the presented certificate differs from that file.
     /// </summary>
-    /// <param name="place">A status object with the values that all of the member's certificates share. Each returned status starts as a
-    /// copy of this object.</param>
+    /// <param name="place">A template for the returned status objects. It holds the values that are the same for all of the member's
+    /// certificates.</param>
     /// <param name="files">The certificate files on the host, or null if the host could not be inspected.</param>
     /// <param name="shown">The certificates that the member's ports presented.</param>
     public static IEnumerable<EtcdCertificateStatus> Join(

@@ -1,13 +1,17 @@
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>The observed state of a member whose certificates are to be renewed.</summary>
-/// <param name="Names">kubeadm's base names of the certificates to renew. Empty if none needs renewal.</param>
+/// <param name="Names">The certificates to renew, as file names without an extension. Empty if no certificate needs renewal.</param>
 /// <param name="Files">The current certificates on the host, one per file.</param>
-/// <param name="IsEtcdRunning">Whether etcd is running, and must therefore serve the new certificates.</param>
+/// <param name="IsEtcdRunning">Whether etcd is running on the host. A running etcd must present the new certificates after the
+/// renewal.</param>
 internal sealed record MemberRenewal(
     EtcdMember Member, IReadOnlyList<string> Names, IReadOnlyList<EtcdCertificateStatus> Files, bool IsEtcdRunning)
 {
-    /// <summary>The source of the new certificates.</summary>
+    /// <summary>
+    /// Whether the member's new certificates are signed by the CA in the staging folder, were imported from an external CA, or must still
+    /// be requested from an external CA.
+    /// </summary>
     public RenewalSource Source { get; init; }
 }
 
@@ -21,8 +25,8 @@ internal enum RenewalSource
     Imported,
 
     /// <summary>
-    /// An external CA must sign the new certificates, but has not signed them yet. Until then, EtcdHa can only create the private keys and
-    /// the certificate signing requests.
+    /// The new certificates must come from an external CA, which has not signed them yet. EtcdHa can therefore only create the private keys
+    /// and the certificate signing requests.
     /// </summary>
     Requests,
 }

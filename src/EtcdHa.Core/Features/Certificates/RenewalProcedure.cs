@@ -9,10 +9,14 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>The operator's options for a certificate renewal.</summary>
-/// <param name="Names">The certificates to renew, by kubeadm's base names, such as <c>etcd/server</c>.</param>
+/// <param name="Names">The certificates to renew. Each name is a kubeadm file name without its extension, such as
+/// <c>etcd/server</c>.</param>
 internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOnlyCollection<string> Names)
 {
-    /// <summary>Renews only certificates that are invalid or expire within this time; null renews all.</summary>
+    /// <summary>
+    /// If set, only certificates that are invalid or that expire within this time span are renewed. If null, certificates are renewed
+    /// regardless of when they expire.
+    /// </summary>
     public TimeSpan? Within { get; init; }
 
     public IReadOnlyList<string> AddedSans { get; init; } = [];

@@ -39,10 +39,15 @@ internal sealed class ApiServerHost(
         set => _found = value;
     }
 
-    /// <summary>Whether the host has an API server. It has none before <c>kubeadm init</c>, for example.</summary>
+    /// <summary>
+    /// Whether the host has an API server manifest or a running API server. False, for example, if <c>kubeadm init</c> has not run on the
+    /// host yet.
+    /// </summary>
     public bool Exists => Found.Text.Length > 0 || Found.Processes.Count > 0;
 
-    /// <summary>Why the API server cannot be restarted through its manifest; null if it can.</summary>
+    /// <summary>
+    /// The reason why the API server cannot be restarted by changing its static pod manifest; null if such a restart is possible.
+    /// </summary>
     public string? RestartObstacle => Found.Manifest is null ? $"the API server is not a static pod in {HostApiServer.Path}"
         : Found.File.Kind != PathKind.File || RestartedPod.Annotate(Found.Text, clock.GetUtcNow()) is null
             ? $"{HostApiServer.Path} is not a regular file in kubeadm's format"

@@ -20,7 +20,10 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
 
     private bool IsSingle => servers.Count == 1;
 
-    /// <summary>The outage warning to append to a restart confirmation. Empty if there are several API servers.</summary>
+    /// <summary>
+    /// A warning that restarting the only API server causes an outage. It is appended to the prompt that asks the operator to confirm the
+    /// restart. Empty if there are several API servers.
+    /// </summary>
     public string OutageNotice => IsSingle
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
@@ -38,7 +41,7 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         List<(string, EtcdHaException)> failures = [];
         foreach (T server in await NotReadyFirstAsync(chosen, cancellationToken))
         {
-            // Check the readiness again, because this API server may have become ready while the previous API servers were restarting.
+            // Check again whether this API server is ready. It may have become ready while the previous API servers were restarting.
             bool wasReady = await server.IsReadyAsync(cancellationToken) != false;
             try
             {

@@ -24,7 +24,7 @@ internal sealed class ApiServerUpdate(
 
     public string HostName => server.HostName;
 
-    /// <summary>Whether to restart the API server even if its manifest already lists the members.</summary>
+    /// <summary>Whether to restart the API server even if the etcd endpoints in its manifest are already correct.</summary>
     public bool AlwaysRestarts { get; init; }
 
     public bool Restarts => IsDue || AlwaysRestarts;
@@ -77,9 +77,9 @@ internal sealed class ApiServerUpdate(
         StagedClient staged = client.ClientOf(member);
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
-        // Normally, every etcd member must accept the API server's connection. One healthy member is enough if the API server is only
-        // restarted and its etcd endpoints do not change. Such a restart follows a restore, when a lost member may not have been repaired
-        // yet.
+        // Normally, every etcd member must accept the API server's connection. If the API server is only restarted and keeps its etcd
+        // endpoints, one healthy member is enough. The reason is that API servers are restarted after an etcd restore, and a lost member
+        // may still be down at that time.
         return DescribeUnusableMembers(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
             ? throw Refused(EtcdError.ApiServerEndpointCheckFailed, unserved)
             : staged;
@@ -88,9 +88,11 @@ internal sealed class ApiServerUpdate(
     /// <summary>
     /// Updates the API server's etcd certificate files and its manifest if they are outdated. Then waits until the API server is ready.
     /// </summary>
-    /// <param name="member">The member whose API server client certificate is used.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>: a member would not serve the API server, and nothing was
-    /// changed. <c>ApiServerManifestChanged</c>, <c>ApiServerRestartTimeout</c>.</exception>
+    /// <param name="member">The etcd member whose apiserver-etcd-client certificate the API server gets. EtcdHa issues one such certificate
+    /// per member.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>: a test connection from the API server's host to an etcd
+    /// member failed, and nothing was changed. Other error IDs: <c>ApiServerManifestChanged</c>,
+    /// <c>ApiServerRestartTimeout</c>.</exception>
     public async Task<EtcdExternalConfigUpdate> RunAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         StagedClient staged = await RequireServedAsync(member, cancellationToken);

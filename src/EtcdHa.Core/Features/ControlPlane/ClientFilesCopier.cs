@@ -11,10 +11,14 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// <summary>Copies the files that an API server needs to connect to etcd to a control plane host.</summary>
 internal static class ClientFilesCopier
 {
-    /// <summary>Copies the files that differ. A file with the same content, owner and mode is not rewritten.</summary>
-    /// <param name="replaceCa">Whether to replace a different CA certificate on the host.</param>
-    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use
-    /// another etcd cluster.</exception>
+    /// <summary>
+    /// Copies the API server's etcd client files (CA certificate, client certificate and private key) to a control plane host. A file that
+    /// already has the desired content, owner and mode is not rewritten.
+    /// </summary>
+    /// <param name="replaceCa">Whether to replace the host's etcd CA certificate if it differs from the CA certificate being
+    /// copied.</param>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use another
+    /// etcd cluster.</exception>
     public static async Task<EtcdClientFiles> CopyAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string certificatesDirectory, bool replaceCa,
         StepTools tools, CancellationToken cancellationToken)
@@ -54,9 +58,9 @@ internal static class ClientFilesCopier
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
-    // Throws if the control plane host has a newer etcd client certificate than the staging folder, which means that the staging folder is
-    // outdated. The usual check for an outdated staging folder inspects only the etcd hosts, so it misses this case. Does not throw if the
-    // host's certificate is in the staging folder under any member's name.
+    // Throws if the control plane host has a newer etcd client certificate than the staging folder, because the staging folder is then
+    // outdated. EtcdHa's general check for an outdated staging folder inspects only the etcd hosts, not the control plane hosts. This
+    // method does not throw if the staging folder holds the host's certificate for any member.
     private static async Task RefuseOlderAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {

@@ -73,8 +73,9 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         Context.Events.Verbose($"connecting to {target.ToPath()}");
 
-        // Give each host its own HostRun, so that the host's journal records whether the copy to that host succeeded. The journal cannot
-        // record the outcome of the whole command, because the connection to the host closes before that outcome is known.
+        // Create a separate HostRun for each host, so that the host's journal records only whether copying the certificates to that host
+        // succeeded. The journal cannot record the outcome of the whole command, because the SSH connection to the host is closed before
+        // the command ends.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
@@ -96,8 +97,9 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDirectory = directory };
 
-        // If the topology already lists a control plane host, keep that entry, because overwriting it would lose any relative paths in its
-        // SSH settings. Overwrite the entry only if the operator named the hosts in a cmdlet parameter.
+        // If the topology already has an entry for a control plane host, keep the entry, because overwriting it would lose any relative
+        // paths in its SSH settings. The exception is when the operator passed the control plane hosts as a cmdlet parameter: those hosts
+        // replace the existing entries.
         return copy.WithControlPlaneHosts(hosts.Where(h => given is not null || copy.FindControlPlaneHost(h) is null));
     }
 

@@ -13,8 +13,8 @@ namespace EtcdHa.Core.Features.ControlPlane;
 /// Renews the API server's etcd client certificate on one control plane host. Then tests the new certificate by connecting from that host
 /// to every member. The API server is not restarted, because it rereads the certificate for each connection.
 /// </summary>
-/// <param name="session">The session to the control plane host. It must allow changes.</param>
-/// <param name="fromThere">Queries the members from that host.</param>
+/// <param name="session">The SSH session to the control plane host. The session must allow changes to the host.</param>
+/// <param name="fromThere">Checks the members' health over connections that start on the control plane host.</param>
 internal sealed class ClientRenewal(
     EtcdTopology topology, string stagingPath, HostSession session, HealthProbe fromThere, OperationLog log, TimeProvider clock)
 {
@@ -34,9 +34,10 @@ internal sealed class ClientRenewal(
     public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
 
     /// <summary>Inspects the API server's etcd client certificate files on the control plane host. Changes nothing.</summary>
-    /// <param name="mustBeOurs">Whether to throw if the API server reads its etcd certificates from paths other than those that EtcdHa
-    /// would write the renewed files to.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>.</exception>
+    /// <param name="mustBeOurs">Whether to throw if the API server is configured to read its etcd certificates from outside the paths that
+    /// EtcdHa renews.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>: the API server reads its etcd certificates from other
+    /// paths.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
     {
         var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.TemplateFor(session, topology, null));
@@ -52,7 +53,8 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Copies an etcd client certificate for the API server to the control plane host, and tests it against every member.
+    /// Copies the API server's etcd client certificate to the control plane host. Then tests the certificate by connecting to every member
+    /// with it.
     /// </summary>
     /// <param name="member">The member whose API server client certificate is copied; any member's certificate works. If the staging folder
     /// does not have the certificate's key, a new certificate is issued instead.</param>
@@ -90,15 +92,16 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Copies the API server's etcd client files to the control plane host if they are missing or different there. Exception: if the
-    /// staging folder lacks the client's private key and the host's client certificate is valid, the host keeps its certificate and key.
+    /// Copies the API server's etcd client certificate, key and CA file to the control plane host, if they are missing or different there.
+    /// However, the host keeps its certificate and key if that certificate is valid and the staging folder has no private key for a
+    /// replacement.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use another
     /// etcd cluster.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        // If the staging folder lacks the client's private key and the host's client certificate is valid, keep the host's certificate. In
-        // that case, copy only the CA file; the copy fails if the host trusts a different CA than the members do.
+        // The control plane host keeps its etcd client certificate if that certificate is valid and the staging folder has no private key
+        // for a replacement. In that case, copy only the CA file. Copying the CA file fails if the host already has a different etcd CA.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
             session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),

@@ -2,7 +2,7 @@ using EtcdHa.Core.Documents.Steps;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>Describes how to install the etcd CA certificate, client certificate and client key on a control plane host.</summary>
+/// <summary>Builds the steps that install the etcd CA certificate, a client certificate and its key on a control plane host.</summary>
 internal static class ClientSteps
 {
     /// <summary>Validates the path of a certificates directory, and returns the path without a trailing slash.</summary>

@@ -16,9 +16,11 @@ internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiS
 }
 
 /// <summary>
-/// The SSH connections of one cmdlet execution to the control plane hosts. Each is opened when it is first needed. Not thread-safe.
+/// Holds the SSH connections to the control plane hosts while a cmdlet runs. Each connection is opened when it is first needed. This class
+/// is not thread-safe.
 /// </summary>
-/// <param name="clientMember">The member whose client certificate goes to hosts without a member; null for the first member.</param>
+/// <param name="clientMember">The etcd member whose client certificate is copied to control plane hosts that do not run etcd themselves. If
+/// null, the topology's first member is used.</param>
 internal sealed class ControlPlaneHosts(ClusterContext context, EtcdMember? clientMember = null) : IAsyncDisposable
 {
     private readonly Dictionary<EtcdSshTarget, ControlPlaneHost> _open = [];

@@ -4,9 +4,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>The control plane's configuration, as observed before its etcd endpoints are updated.</summary>
-/// <param name="Servers">Maps each API server to an etcd member. The API server gets the client certificate that was issued for that
-/// member.</param>
+/// <summary>The API servers and the kubeadm configuration of a Kubernetes control plane, before their etcd endpoints are updated.</summary>
+/// <param name="Servers">Maps each API server to an etcd member. EtcdHa issues one apiserver-etcd-client certificate per member, and each
+/// API server gets the certificate of the member that it is mapped to.</param>
 /// <param name="Kubeadm">The ClusterConfiguration in the kubeadm-config ConfigMap; null if no control plane host can read it.</param>
 internal sealed record ExternalConfigState(IReadOnlyDictionary<ApiServerUpdate, EtcdMember> Servers, KubeadmConfigUpdate? Kubeadm);
 
@@ -83,7 +83,8 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
         return new(servers, kubeadm);
     }
 
-    // Lock the hosts in the same order on every workstation, so that two concurrent commands cannot each get some of the locks.
+    // Locks the control plane hosts in the order of their names. Without a fixed order, two concurrent commands could each lock some of the
+    // hosts and block each other.
     private static async Task LockAsync(IEnumerable<ApiServerUpdate> servers, CancellationToken cancellationToken)
     {
         foreach (ApiServerUpdate server in servers.OrderBy(s => s.HostName, StringComparer.Ordinal))
@@ -96,7 +97,8 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
     {
         Context.Events.Progress(null, $"Updating the API server on {server.HostName}");
 
-        // Inspect this API server's host again. The API servers are updated one at a time, so the first inspection may be minutes old.
+        // Inspect this API server's host again just before updating it. The API servers are updated one at a time, so minutes may have
+        // passed since the host was inspected to create the plan.
         await server.ObserveAsync(MayReplaceOtherEtcd, cancellationToken);
         Context.Events.Detail(await server.RunAsync(member, cancellationToken));
     }

@@ -32,8 +32,8 @@ internal sealed class KubeadmConfigMap
     public string Text => (string)_object["data"]![Field]!;
 
     /// <summary>
-    /// Replaces the ClusterConfiguration in the kubeadm-config ConfigMap atomically. The API server rejects the write if the ConfigMap has
-    /// changed since EtcdHa read it.
+    /// Replaces the ClusterConfiguration in the kubeadm-config ConfigMap atomically, and returns whether the write succeeded. The
+    /// Kubernetes API server rejects the write if the ConfigMap has changed since EtcdHa read it.
     /// </summary>
     public async Task<bool> WriteAsync(HostSession session, string text, CancellationToken cancellationToken)
     {

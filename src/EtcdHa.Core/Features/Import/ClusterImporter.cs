@@ -18,7 +18,8 @@ namespace EtcdHa.Core.Features.Import;
 
 /// <summary>The topology of a running cluster, with the certificates for its staging folder.</summary>
 /// <param name="Warnings">Findings that do not prevent the import, but that the operator should know about.</param>
-/// <param name="CaKeys">The places to look for the CA key: each host, with the SSH settings that reached it, and the key's path.</param>
+/// <param name="CaKeys">Where to look for the CA's private key. Each entry is a host, including its SSH settings, and the path of the key
+/// file on that host.</param>
 internal sealed record ImportedCluster(
     EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<string> Warnings,
     IReadOnlyList<(EtcdMember Host, string Path)> CaKeys);
@@ -99,7 +100,8 @@ internal sealed partial class ClusterImporter(
             CaKeyHost = await FindCaKeyHostAsync(hosts, [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))], cancellationToken),
         };
 
-        // The CA certificate is always in this dictionary, because the import has already used that certificate to query etcd.
+        // The "certificates" dictionary always contains the CA certificate, because the import has already needed the CA certificate to
+        // query etcd.
         string ca = certificates[KubeadmCertificates.CaName];
         return new(
             TopologyRules.Validate(topology).Topology,
@@ -148,8 +150,8 @@ internal sealed partial class ClusterImporter(
         int PlaceOf(EtcdMember member) => config.IndexOf($"{member.Name}={member.PeerUrl(topology)}", StringComparison.Ordinal);
     }
 
-    // Orders the extra arguments as in kubeadmcfg.yaml. The manifest does not show their original order, because many kubeadm releases sort
-    // its flags.
+    // Sorts etcd's extra arguments into the order in which kubeadmcfg.yaml lists them. The order cannot be taken from the etcd manifest,
+    // because many kubeadm releases sort the flags when they write the manifest.
     private static EtcdNameValue[] InConfiguredOrder(IReadOnlyList<EtcdNameValue> arguments, string config)
     {
         return arguments.All(a => PlaceOf(a).Success) ? [.. arguments.OrderBy(a => PlaceOf(a).Index)] : [.. arguments];
@@ -158,8 +160,8 @@ internal sealed partial class ClusterImporter(
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    // Finds the member whose host has the CA's private key. If several hosts have the key, prefers the host that is named as caKeyHost in
-    // the topology that the user passed to the import. Copies of the key on other hosts are later reported as drift.
+    // Finds the member whose host has the CA's private key. If the user passed a topology to the import, its caKeyHost is tried first. Only
+    // one member is returned. Copies of the key on other hosts are later reported as configuration drift.
     private async Task<string> FindCaKeyHostAsync(
         ClusterHosts hosts, IReadOnlyList<(EtcdMember Host, string Path)> places, CancellationToken cancellationToken)
     {
@@ -176,8 +178,8 @@ internal sealed partial class ClusterImporter(
         return EtcdTopology.NoCaKeyHost;
     }
 
-    // Sets the kubelet options of the imported topology. Custom KubeletConfiguration fields are taken from the hosts, if these fields are
-    // identical on all hosts. The remaining kubelet options are copied from the topology that the user passed to the import.
+    // Sets the kubelet options of the imported topology. If all hosts have the same custom KubeletConfiguration fields, those fields are
+    // imported. All other kubelet options are copied from the topology that the user supplied as the starting point of the import.
     private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
     {
         Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]
@@ -202,8 +204,9 @@ internal sealed partial class ClusterImporter(
             hosts, seed, first, (probe, endpoint, access) => probe.ListMembersAsync(known, endpoint, access, cancellationToken),
             cancellationToken);
 
-    // Returns the cluster ID. The ID is read from the member's data directory, because that works even without a quorum. If the member's
-    // data is not found at the --data-dir path on the host (a volume mount can redirect it), etcd is queried instead.
+    // Returns the cluster ID. The ID is read from a member's data directory, because that works even without a quorum. A volume mount can
+    // put the member's data somewhere other than the --data-dir path on the host. If the data is not found at that path, this method asks
+    // etcd for the ID instead.
     private async Task<string?> ClusterIdAsync(
         ClusterHosts hosts, EtcdMember seed, ObservedHost first, EtcdTopology topology, EtcdClusterMember entry,
         CancellationToken cancellationToken)
@@ -237,9 +240,9 @@ internal sealed partial class ClusterImporter(
     private static EtcdMember WithSshTarget(EtcdMember member)
         => member with { SshTarget = member.SshTarget ?? new EtcdSshTarget(member.Address, null, null) };
 
-    // Determines how to reach a member from etcd's member list over SSH. If the topology that the user passed to the import lists the
-    // member, uses the SSH target from that topology. Otherwise, uses the address in the member's peer URL with the SSH settings of the
-    // topology's first member.
+    // Returns the SSH target for one entry of etcd's member list. If the user's input topology lists this member, the SSH target comes from
+    // that topology. If it does not, the host address comes from the member's peer URL, and the other SSH settings are copied from the
+    // first member of the input topology.
     private EtcdMember HostOf(EtcdClusterMember entry)
     {
         string host = MemberUrl.Parse(entry.PeerUrls[0])?.Host ?? entry.PeerUrls[0];
@@ -249,8 +252,8 @@ internal sealed partial class ClusterImporter(
             : new(entry.Name, host) { SshTarget = first with { HostName = host, HostKeyFingerprint = null, HostKeyPolicy = null } };
     }
 
-    // Returns the SSH target to store for a member in the imported topology. Returns null if the target is just the member's address, which
-    // is the default.
+    // Returns the SSH target to store for a member in the imported topology. Returns null if SSH simply connects to the member's address
+    // with no other settings. That is the default, so it does not need to be stored.
     private static EtcdSshTarget? TargetOf(EtcdMember member, EtcdMember host)
         => host.SshTarget == new EtcdSshTarget(member.Address, null, null) ? null : host.SshTarget;
 
@@ -272,8 +275,8 @@ internal sealed partial class ClusterImporter(
     private static ObservedSettings Settings(
         string? kubernetesVersion, IReadOnlyList<ObservedHost> hosts, IReadOnlyDictionary<string, string> certificates)
     {
-        // Take kubeadmcfg.yaml from any host on which it was found. The search can miss the file on the first member's host, because the
-        // kubeadm HA etcd guide uses a different directory on that host than on the others.
+        // Use kubeadmcfg.yaml from any host that has it, not just from the first member's host. The file may not have been found on the
+        // first member's host, because the kubeadm HA etcd guide stores it in a different directory there.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = Certificate(certificates, KubeadmCertificates.ServerName);
         TimeSpan? ofCa = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));
@@ -291,9 +294,9 @@ internal sealed partial class ClusterImporter(
         string? Found(Regex field) => field.Match(config) is { Success: true } found ? found.Groups[1].Value : null;
     }
 
-    // Infers from a certificate's dates which validity period was configured in kubeadm. kubeadm 1.28 and later backdate a certificate by
-    // five minutes, which are subtracted. Returns null if the certificate's lifetime is not a whole number of hours. Such a lifetime was
-    // shortened to end with the CA's, so it does not reveal the configured period.
+    // Infers from a certificate's dates which validity period was configured in kubeadm. kubeadm 1.28 and later backdate certificates by
+    // five minutes, so those five minutes are not counted. Returns null if the certificate's lifetime is not a whole number of hours. Such
+    // a certificate was cut short to expire together with its CA, so the configured period cannot be inferred.
     private static TimeSpan? ValidityOf(CertificateDocument? certificate)
     {
         TimeSpan lifetime = certificate is null ? default : certificate.NotAfter - certificate.NotBefore;

@@ -22,8 +22,9 @@ internal static class ClusterRecognition
         IGrouping<string, SurveyedHost>? known = clusters.FirstOrDefault(
             g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
 
-        // A restore changes the cluster ID but keeps the CA and the member names, so also use those to recognize the cluster. If the hosts
-        // report different cluster IDs, prefer the ID that most hosts report, because a host that missed the restore still has the old ID.
+        // A restore changes the cluster ID but keeps the CA and the member names. Therefore, also recognize the cluster by its CA and
+        // member names. If the hosts report different cluster IDs, prefer the ID that most hosts report, because a host that missed the
+        // restore still has the old ID.
         string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
         IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
         string? id = related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
@@ -32,8 +33,9 @@ internal static class ClusterRecognition
             return id;
         }
 
-        // A restore changes the cluster ID. If the CA was replaced as well, only the member names still identify the cluster. Another
-        // cluster could use the same names, so rely on the names only if every host of the topology has responded.
+        // If the cluster was restored and its CA was replaced, both its cluster ID and its CA have changed. Only the member names then
+        // identify the cluster. Another cluster could use the same names, so rely on the names only if every host of the topology has
+        // responded.
         if (clusters.Length > 0)
         {
             return hosts.Count == stale.Members.Count ? clusters.FirstOrDefault(IsMajority)?.Key : null;

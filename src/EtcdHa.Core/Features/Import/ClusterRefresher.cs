@@ -25,6 +25,7 @@ internal sealed class ClusterRefresher(
 
     private SurveyedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
 
+    /// <summary>Discovers the cluster's current members and settings, starting from the hosts of an outdated topology.</summary>
     /// <exception cref="EtcdClusterException"><c>RefreshClusterNotFound</c>.</exception>
     /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>, <c>StagingFolderNotEmpty</c>.</exception>
     public async Task<ImportedCluster> ObserveAsync(CancellationToken cancellationToken)
@@ -93,8 +94,9 @@ internal sealed class ClusterRefresher(
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
 
-    // Returns the name of the member whose host has the CA key. This is normally the member that is recorded as the CA key host
-    // ("decided"). If that member's host has the CA certificate but no CA key, returns another member whose host has the key, or "none".
+    // Returns the name of the member whose host stores the CA's private key. The parameter "decided" names the member that is expected to
+    // store the key, and is normally returned unchanged. If that member's host has the CA certificate but not the key, the result is
+    // another member whose host has the key. If no host has the key in that case, the result is "none".
     private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
         => members.Any(m => m.Member.Name == decided && m.Host is { Ca: not null, Decisions.HasCaKey: false })
             ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
@@ -141,8 +143,8 @@ internal sealed class ClusterRefresher(
 
     private ClusterHosts Connect() => new(connector, member => targets.Resolve(member, given));
 
-    // Returns the hosts whose etcd data has the given cluster ID. If there are none, returns the hosts that have no etcd data but still
-    // have the static pod manifest of their member.
+    // Returns the hosts whose etcd data has the given cluster ID. If no host has such data, returns the hosts that have lost their etcd
+    // data but still have an etcd manifest with the expected member name.
     private SurveyedHost[] HostsOfCluster(string id) => Hosts.Any(h => h.ClusterId == id)
         ? [.. Hosts.Where(h => h.ClusterId == id)]
         : [.. Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
@@ -172,7 +174,8 @@ internal sealed class ClusterRefresher(
             return configured;
         }
 
-        // A member that has never started has no name in etcd's member list, so it cannot be added to the topology.
+        // etcd's member list has no name for a member that has never started. Take the missing name from the topology's member at the same
+        // address. A member that still has no name is left out of the refreshed topology.
         EtcdClusterMember[] named =
         [
             .. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" }),
@@ -199,9 +202,9 @@ internal sealed class ClusterRefresher(
         }
     }
 
-    // Builds the cluster's member list from the configuration files on the hosts. The main source is kubeadmcfg.yaml, because EtcdHa keeps
-    // its member list up to date on every host. A static pod manifest is used only for the member that it starts, because its entries for
-    // other members may be outdated.
+    // Builds the cluster's member list from the configuration files on the hosts. The main source is the initial-cluster argument in
+    // kubeadmcfg.yaml, because EtcdHa keeps that argument up to date on every host. From a host's etcd manifest, only the host's own member
+    // is read, because the manifest's list of other members may be outdated.
     private List<EtcdClusterMember> ConfiguredMembers(SurveyedHost[] witnesses)
     {
         string stale = given.InitialCluster();
@@ -221,9 +224,9 @@ internal sealed class ClusterRefresher(
         static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
     }
 
-    // Guesses how to reach a member from etcd's member list over SSH. If the member's address is not in the outdated topology, the SSH
-    // settings are copied from the topology's member with the same name. If no member has that name, they are copied from the topology's
-    // first member.
+    // Guesses the SSH settings for the host of a member that etcd's member list reports. If the topology has a member at the same address,
+    // that member is returned. If the address is new, the SSH settings are copied from the topology's member with the same name. If the
+    // name is also new, the SSH settings are copied from the topology's first member.
     private EtcdMember GuessHost(EtcdClusterMember entry)
     {
         string host = UrlOf(entry).Host;

@@ -185,8 +185,8 @@ internal static class HostSettings
             .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
-        // Find the SANs that are in the certificates of all inspected hosts but are not yet listed for any member in the topology. The code
-        // below also gives these SANs to the members whose hosts were not inspected.
+        // Find the new SANs that all inspected hosts have in their certificates. A SAN is new if the topology lists it for no member. These
+        // SANs are also assigned to the members whose hosts were not inspected.
         string[] added = found.Count < 2 ? []
             : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
         return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>
@@ -195,9 +195,9 @@ internal static class HostSettings
             : [.. sans.Except(shared)]));
     }
 
-    // Returns the extra SANs of one certificate on a host, in the order in which the host's kubeadmcfg.yaml lists them. An IP address in
-    // the certificate is returned only if kubeadmcfg.yaml or the topology also lists that address. This rule skips a member's former
-    // address, which stays in the certificate after the address has changed.
+    // Returns the extra SANs of one certificate on a host, ordered as in the host's kubeadmcfg.yaml. A certificate may still contain the
+    // member's former IP address. To leave out such an address, an IP SAN is returned only if kubeadmcfg.yaml or the topology also lists
+    // it.
     private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
     {
         string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);

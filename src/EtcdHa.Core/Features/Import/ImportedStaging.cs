@@ -6,7 +6,8 @@ namespace EtcdHa.Core.Features.Import;
 
 /// <summary>The certificates found on the hosts of a running cluster.</summary>
 /// <param name="CaPem">The text of the CA file.</param>
-/// <param name="MemberCertificates">The PEM certificates, by member name and then by kubeadm's base name.</param>
+/// <param name="MemberCertificates">The members' certificates in PEM format. The outer dictionary is keyed by member name. The inner
+/// dictionary is keyed by the certificate's file name without extension, such as <c>etcd/server</c>.</param>
 internal sealed record ImportedCertificates(
     string CaPem, IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> MemberCertificates)
 {

@@ -22,8 +22,9 @@ internal sealed record ObservedHost(
 {
     private static readonly EtcdTopology Unknown = new() { Members = [], KubernetesVersion = "" };
 
-    // Detects two kinds of etcd that cannot be imported. The first runs as its own systemd unit instead of as a static pod. The second is
-    // the stacked etcd of a control plane, which is recognized because the API server connects to it through a loopback address.
+    // The shell script that detects two kinds of etcd that cannot be imported. The first kind runs as its own systemd unit instead of as a
+    // static pod. The second kind is the stacked etcd of a control plane node. An etcd counts as stacked if the host's API server connects
+    // to it through a loopback address.
     private const string Script = """
         for process in /proc/[0-9]*; do
             { read -r comm < "$process/comm"; } 2>/dev/null && [ "$comm" = etcd ] || continue
@@ -49,12 +50,12 @@ internal sealed record ObservedHost(
         """;
 
     /// <summary>
-    /// The custom kubelet settings on the host, as JSON; null if there are none. The settings are read from the host's KubeletConfiguration
-    /// file, at the path where EtcdHa writes that file by default.
+    /// The custom settings in the host's KubeletConfiguration file, as JSON; null if there are none. The file is looked for only at the
+    /// path where EtcdHa writes it by default.
     /// </summary>
     public string? KubeletSetting { get; init; }
 
-    /// <summary>Whether the member has <c>--force-new-cluster</c>.</summary>
+    /// <summary>Whether the member's etcd is configured with the <c>--force-new-cluster</c> flag.</summary>
     public bool ForcesNewCluster { get; init; }
 
     /// <summary>The paths of the member's certificates and keys, as configured in the member's etcd settings, such as
@@ -62,8 +63,8 @@ internal sealed record ObservedHost(
     public IReadOnlyList<CertificateFile> CertificateFiles => CertificateFile.OfMember(
         EtcdCommandLine.CertificatesDirectoryOf(Settings["trusted-ca-file"]) ?? EtcdTopology.DefaultCertificatesDirectory, Settings);
 
-    /// <summary>The URL at which a client on the same host reaches etcd.</summary>
-    /// <exception cref="EtcdHostException"><c>EtcdTlsDisabled</c>.</exception>
+    /// <summary>The URL at which a client that runs on the member's host can connect to the member.</summary>
+    /// <exception cref="EtcdHostException"><c>EtcdTlsDisabled</c>: etcd has no https client URL.</exception>
     public MemberUrl ClientUrl
     {
         get

@@ -58,7 +58,7 @@ internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnl
         };
     }
 
-    /// <summary>Checks whether the host trusts one of the CAs in a PEM text.</summary>
+    /// <summary>Checks whether the host's etcd CA file contains at least one of the given PEM-encoded CA certificates.</summary>
     public bool Trusts(string? cas)
         => Pem.Certificates(Ca ?? "").Any(own => Pem.Certificates(cas ?? "").Any(other => own.SequenceEqual(other)));
 

@@ -7,14 +7,18 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Chooses the host that gets the CA key if the topology names none. A new cluster's key goes to the first member, as in the kubeadm HA
-/// etcd guide. For an existing cluster no host is chosen, because the operator may have kept the key off the hosts on purpose.
+/// Chooses which host stores the CA's private key, if the topology does not specify a host. In a new cluster, the first member's host gets
+/// the key, as in the kubeadm HA etcd guide. In an existing cluster, no host is chosen, because the operator may have deliberately kept the
+/// key off the hosts.
 /// </summary>
 internal static class CaKeyPlacement
 {
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Checks whether a host for the CA key may still be chosen: the topology has neither a caKeyHost nor a cluster ID.</summary>
+    /// <summary>
+    /// Checks whether EtcdHa may still choose which host stores the CA's private key. It may do so only if the topology has no caKeyHost
+    /// and no cluster ID yet.
+    /// </summary>
     public static bool MayChoose(EtcdTopology topology) => topology is { CaKeyHost: null, ClusterId: null };
 
     /// <summary>
@@ -24,8 +28,8 @@ internal static class CaKeyPlacement
     /// <param name="allFacts">The state of each host that was inspected.</param>
     public static EtcdTopology Choose(EtcdTopology topology, string stagingPath, IReadOnlyList<MemberFacts> allFacts)
     {
-        // The cluster is new if the staging folder has no CA yet. It is also new if all hosts were inspected and none shows signs of an
-        // earlier installation.
+        // Treat this as the first installation of the cluster in two cases. Either the staging folder has no CA yet, or all hosts were
+        // inspected and none of them shows signs of an earlier installation.
         bool isFirstBuild = !new StagingFolder(stagingPath).HasCertificates
             || (allFacts.Count == topology.Members.Count && allFacts.All(IsNew));
         return MayChoose(topology) && isFirstBuild ? topology with { CaKeyHost = DefaultHost(topology, stagingPath) } : topology;
@@ -86,8 +90,8 @@ internal static class CaKeyPlacement
         }
         catch (EtcdTopologyException)
         {
-            // The operator's topology file was moved or damaged after the command had read it. Leave that file alone. No information is
-            // lost, because the staging folder also records which host has the CA key.
+            // The operator's topology file was moved or damaged after the command read it, so do not write caKeyHost to that file. No
+            // information is lost, because the staging folder also records which host has the CA key.
             return false;
         }
     }
@@ -95,8 +99,9 @@ internal static class CaKeyPlacement
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
         => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
-    // Checks whether a host shows no sign of an earlier etcd installation. An existing CA certificate counts as such a sign only on the
-    // first member's host. The other hosts may have received the CA certificate from Copy-EtcdMemberFiles -Member before the installation.
+    // Checks that a host shows no sign of an earlier etcd installation. On the first member's host, an existing CA certificate counts as
+    // such a sign. On the other hosts it does not count, because Copy-EtcdMemberFiles -Member may have copied the CA certificate there in
+    // preparation for the first installation.
     private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsEmpty: true, Stopped: null }
         && (facts.Member.Name != facts.Target.Topology.Members[0].Name
             || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);

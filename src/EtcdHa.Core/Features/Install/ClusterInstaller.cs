@@ -20,9 +20,10 @@ internal sealed class ClusterInstaller
     private EtcdRun _run;
     private bool _isVerified;
 
+    /// <summary>Creates an installer that runs one installation plan.</summary>
     /// <param name="approved">The installation plan that the user confirmed. Some of its steps may already be complete, if an earlier
     /// attempt to run the plan was interrupted.</param>
-    /// <param name="planned">The installation plan for the hosts' current state. It contains only the steps that still have to run.</param>
+    /// <param name="planned">A newly computed plan for the hosts' current state. It contains only the steps that still have to run.</param>
     public ClusterInstaller(ClusterContext context, PlanRequest request, EtcdPlan approved, PlanningResult planned, InstallOptions options)
     {
         (_context, Request, _planned, _options) = (context, request, planned, options);
@@ -39,8 +40,8 @@ internal sealed class ClusterInstaller
             Command = context.Run.Identity.Command,
         };
 
-        // The installation plan was computed again after the user confirmed it. Use the steps of the new plan, but give each step the
-        // number that it had in the confirmed plan.
+        // There are two installation plans: the one that the user confirmed, and one that was recomputed afterwards. Use the steps of the
+        // recomputed plan, but number them as in the confirmed plan.
         _recorder = new(_run, context.Events, context.Clock)
         {
             Steps = [.. approved.Steps.Select(
@@ -59,7 +60,8 @@ internal sealed class ClusterInstaller
     public MemberRunner Members { get; }
 
     /// <summary>
-    /// Whether the plan starts a cluster: etcd is not running on any host, and the plan covers a majority of the members.
+    /// Whether running the plan starts a new or fully stopped cluster. This is true if etcd is not running on any host and the plan
+    /// includes a majority of the members.
     /// </summary>
     public bool StartsCluster
         => !Plan.IsEmpty && !Plan.Hosts.Any(h => h.IsEtcdRunning) && Request.Members.Count > Request.Topology.Members.Count / 2;
@@ -196,8 +198,8 @@ internal sealed class ClusterInstaller
         await DataComparison.CheckStartedAsync(_context.Etcd, view, topology.Members, _context.Events.Warning, cancellationToken);
     }
 
-    // Checks the files that were installed on a host, and waits until an etcd process is running on that host. Without this wait, health
-    // checks would begin too early. They would fail, and they would slow down etcd's startup.
+    // Checks the files that were installed on a host, and waits until an etcd process is running on that host. The wait keeps the health
+    // checks from starting too early. Early health checks would fail and would also slow down etcd's startup.
     private async Task<IReadOnlyList<CheckedFile>> ObserveFinalStateAsync(
         HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
@@ -223,8 +225,8 @@ internal sealed class ClusterInstaller
             _context.Events.Warning(warning);
         }
 
-        // Limit the age of the etcd crashes that are reported as the cause of an unhealthy member. Normally, only crashes since the start
-        // of this installation are relevant. With -WhatIf, the installation changes nothing, so earlier crashes are relevant too.
+        // To explain why a member is unhealthy, EtcdHa quotes crashes from etcd's log. Normally, quote only the crashes since this
+        // installation started. With -WhatIf, quote older crashes too, because the installation has not changed anything.
         TimeSpan? maxAge = mayChange ? _context.Clock.GetElapsedTime(_observedAt) : null;
         var reasons = new UnhealthyReasons(_context.Hosts);
         return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));

@@ -10,8 +10,10 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>A plan and the inputs that it was computed from.</summary>
-/// <param name="Plan">Null if any host could not be inspected or failed a check, because a plan must cover every host.</param>
+/// <summary>
+/// The result of planning an installation: the plan, and the state of the staging folder and hosts from which the plan was computed.
+/// </summary>
+/// <param name="Plan">The plan. Null if any host could not be inspected or failed a check, because a plan must cover every host.</param>
 internal sealed record PlanningResult(EtcdPlan? Plan, StagedPlan Staged, IReadOnlyList<MemberFacts> Facts);
 
 /// <summary>Creates plans from the staging folder, the hosts and the running cluster. Changes nothing.</summary>
@@ -19,13 +21,14 @@ internal sealed class ClusterPlanner(ClusterContext context)
 {
     private static readonly Dictionary<string, EtcdQuorumDecision> NoDecisions = [];
 
+    /// <summary>Inspects the staging folder, the hosts and the running cluster, and creates an installation plan.</summary>
     /// <exception cref="EtcdCertificateException">A certificate in the staging folder is invalid or expired. No host was
     /// contacted.</exception>
     /// <exception cref="EtcdStagingException">The staging folder cannot be read.</exception>
     public async Task<PlanningResult> PlanAsync(PlanRequest request, CancellationToken cancellationToken)
     {
-        // Generate the initial-cluster-token while planning, and store the token in the plan. The plan fixes the exact content of every
-        // generated file, and some of those files contain the token.
+        // Generate the initial-cluster-token now, and store it in the plan. The plan specifies the exact content of every generated file,
+        // and some of those files contain the token.
         request = request with { Topology = StagedTopology.WithToken(request.Topology, RandomNumberGenerator.GetBytes) };
         DateTimeOffset now = context.Clock.GetUtcNow();
         StagedPlan staged = InspectStaging(request, now);
@@ -50,7 +53,7 @@ internal sealed class ClusterPlanner(ClusterContext context)
             }
         }
 
-        // Evaluate the effect of each member's restart on the quorum of the running cluster.
+        // For each member that the plan restarts, predict whether the running cluster would keep its quorum during that restart.
         Dictionary<string, EtcdQuorumDecision> decisions = [];
         MemberFacts[] restarted =
             [.. changes.Where(c => c.Value.Changes.Any(step => c.Value.RestartsEtcd(step.Change))).Select(c => c.Key)];
@@ -62,14 +65,15 @@ internal sealed class ClusterPlanner(ClusterContext context)
             EtcdMember member = facts.Member;
             if (view is not null)
             {
-                // When predicting whether a healthy member can restart safely, count the unhealthy members that the plan changes as
-                // healthy. The plan changes those members first and waits for them to recover before it restarts any healthy member.
+                // Predict whether this member can restart safely. If the member is healthy, assume that all other members that the plan
+                // changes are healthy too. The assumption holds because the plan changes unhealthy members first, and waits for them to
+                // recover before it restarts a healthy member.
                 ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
 
-            // The member must be able to rejoin the cluster under the same identity after a restart with the new manifest. If it cannot,
-            // report its host as failed. A failed host prevents the plan from being created.
+            // After a restart with the new manifest, the member must be able to rejoin the cluster as the same member. If it could not
+            // rejoin, report the member's host as failed, so that no plan is created.
             string manifest = EtcdManifest.Write(request.Topology, member);
             if (RestartRule.Refusal(facts.Target.HostName, member, manifest, facts.Etcd, view) is { } refusal)
             {
@@ -94,10 +98,10 @@ internal sealed class ClusterPlanner(ClusterContext context)
     }
 
     /// <summary>
-    /// Checks that a saved plan's steps in the staging folder are still up to date. Throws if the folder has changed since the plan was
-    /// saved and now needs different steps. Does not connect to any host.
+    /// Checks that a saved plan still matches the staging folder. Throws if the folder has changed since the plan was saved, so that the
+    /// plan's changes to the folder are no longer the right ones. Does not connect to any host.
     /// </summary>
-    /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>.</exception>
+    /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>: the plan no longer matches the staging folder.</exception>
     public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now)
     {
         PlanRequest request = RequestOf(plan);
@@ -107,8 +111,9 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <summary>Returns the planning inputs of a saved plan, so that the plan can be computed again.</summary>
     public static PlanRequest RequestOf(EtcdPlan plan)
     {
-        // Use the cluster ID from the saved plan, not from the staging folder, so that the plan is recomputed from its original inputs. The
-        // two can differ: an interrupted installation may have written the new cluster's ID to the folder after the plan was saved.
+        // A saved plan must be recomputed from its original inputs, so use the cluster ID that is stored in the plan. The staging folder
+        // can have a different cluster ID: an interrupted installation may have written the new cluster's ID there after the plan was
+        // saved.
         EtcdTopology topology = StagedTopology.Resolve(plan.Topology, plan.StagingPath);
         if (topology.InitialClusterToken == plan.Topology.InitialClusterToken)
         {
@@ -132,8 +137,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
             IsEtcdRunning = facts.Etcd.Own.Count > 0,
         });
 
-        // Keep only the first change for each path. Several installation steps need the same folders, such as /etc/kubernetes, and the plan
-        // must create each folder only once.
+        // Keep only the first planned change for each path on the host. Several parts of the installation need the same folders, such as
+        // /etc/kubernetes, and the plan must create each folder only once.
         (EtcdPlanPhase, StepChange)[] changes =
         [
             .. InstallProcedure.OnHosts.SelectMany(

@@ -39,8 +39,8 @@ internal sealed class FilesPhase : HostPhase
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfFiles();
 
-    // For each private key that is no longer in the staging folder, checks that the member's host still has the key and that the key
-    // matches its certificate. The CA key is not checked, because etcd does not need it and the operator may store it elsewhere.
+    // Checks the member's private keys that are missing from the staging folder. Each such key must exist on the member's host and must
+    // match its certificate. The CA's private key is not checked, because etcd does not need it and the operator may store it elsewhere.
     private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
         IReadOnlyList<string> names = KubeadmCertificates.FilesOf(facts.Target.Expected().IncludesCaKey);

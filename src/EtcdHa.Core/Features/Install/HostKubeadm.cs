@@ -30,8 +30,9 @@ internal static class HostKubeadm
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Returns the manifest that <c>kubeadm init phase etcd local</c> generates from the member's copied configuration. kubeadm writes to a
-    /// private mount, so the kubelet never sees or runs this manifest.
+    /// Runs <c>kubeadm init phase etcd local</c> on a member's host, and returns the generated manifest. kubeadm uses the configuration
+    /// file that was copied to the host earlier. kubeadm writes the manifest in a private mount namespace, so the kubelet never sees or
+    /// runs it.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>KubeadmNotFound</c>, <c>KubeadmConfigMissing</c>, <c>KubeadmFailed</c>.</exception>
     public static async Task<(string Version, string Manifest)> ManifestAsync(

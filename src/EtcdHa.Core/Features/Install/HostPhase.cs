@@ -9,15 +9,17 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal abstract class HostPhase
 {
-    /// <summary>The section of the plan that lists this class's installation steps, such as the kubelet section.</summary>
+    /// <summary>
+    /// The section of the plan, such as the kubelet section, that lists the steps of this part of a member's installation.
+    /// </summary>
     public abstract EtcdPlanPhase PlanPhase { get; }
 
-    /// <summary>The text that the progress bar shows while this class's installation steps run.</summary>
+    /// <summary>The text that the progress bar shows while this part of a member's installation runs.</summary>
     public abstract string ProgressText { get; }
 
     /// <summary>
-    /// Whether this class's installation steps start etcd. If so, they wait until all hosts have finished the preceding steps, because a
-    /// majority of a new cluster's members must start together.
+    /// Whether this part of a member's installation starts etcd. A part that starts etcd waits until all hosts have finished the earlier
+    /// parts, because a majority of a new cluster's members must start together.
     /// </summary>
     public virtual bool StartsEtcd => false;
 
@@ -29,7 +31,9 @@ internal abstract class HostPhase
     /// <exception cref="EtcdHaException">The host does not meet the requirements, or has files that must not be replaced.</exception>
     public abstract IReadOnlyList<StepChange> Decide(MemberFacts facts, StagedMemberPlan staged, PhaseFindings findings);
 
-    /// <summary>Inspects the host's current state, and runs this class's installation steps, such as configuring the kubelet.</summary>
+    /// <summary>
+    /// Inspects the host's current state, and then carries out this part of a member's installation, such as configuring the kubelet.
+    /// </summary>
     public abstract Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 
     /// <summary>Returns the differences between a host's current state and the state that <see cref="ApplyAsync"/> would produce.</summary>

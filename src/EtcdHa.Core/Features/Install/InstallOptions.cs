@@ -10,19 +10,20 @@ internal sealed record InstallOptions
     public bool ChecksHosts { get; init; }
 
     /// <summary>
-    /// Whether -WhatIf was specified. Even if its plan is empty, an installation normally cleans up after an interrupted command and resets
-    /// the kubelet's CrashLoopBackOff delay for etcd. With -WhatIf, both actions are skipped.
+    /// Whether -WhatIf was specified. If so, the installation also skips two actions that it normally performs even when its plan is empty.
+    /// It does not clean up after an interrupted command, and it does not reset etcd's CrashLoopBackOff delay.
     /// </summary>
     public bool IsDryRun { get; init; }
 
     /// <summary>
-    /// The time that a joining member has to receive the cluster's data. An etcd 3.4 learner does not respond until it has the data.
+    /// How long to wait for a joining member to receive the cluster's data. An etcd 3.4 learner does not respond until it has received the
+    /// data.
     /// </summary>
     public TimeSpan? CatchUpTimeout { get; init; }
 
     /// <summary>
-    /// Whether the installation runs the topology's scheduled backup job once, right after starting a cluster. False if the code that calls
-    /// the installation takes the first backup itself.
+    /// Whether to take a first backup right after a cluster has started, by running the scheduled backup job once. Set this to false if the
+    /// caller takes the first backup itself.
     /// </summary>
     public bool TakesFirstBackup { get; init; } = true;
 

@@ -11,14 +11,14 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Runs the installation as one phase of another procedure, such as a restore. The exact steps depend on the earlier phases, so the outer
-/// plan lists every change that the installation may make.
+/// Installs etcd as part of a larger operation, such as a restore. The exact installation steps are not known when that operation is
+/// planned. Its plan therefore lists every change that the installation might make.
 /// </summary>
 internal static class InstallPhase
 {
     /// <summary>
-    /// Returns descriptions of all changes that installing etcd may make on the hosts of the given members. The descriptions are shown in
-    /// the plan. See <see cref="InstallProcedure.OnHosts"/>.
+    /// Returns plan entries for all changes that installing etcd may make on the hosts of the given members. See
+    /// <see cref="InstallProcedure.OnHosts"/>.
     /// </summary>
     /// <param name="effect">The text that describes the effect of writing the manifest, such as <c>start etcd</c>.</param>
     public static EtcdPhaseChange[] Changes(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect) =>
@@ -43,14 +43,14 @@ internal static class InstallPhase
         .. Change.On(members.Where(topology.HoldsCaKey), "copy the CA's private key to this host, which is the topology's caKeyHost"),
     ];
 
-    /// <summary>Describes, for the plan, the change that writes the etcd manifest on the hosts of these members.</summary>
+    /// <summary>Returns the plan entries for writing the etcd manifest on the hosts of the given members.</summary>
     /// <param name="effect">What the new manifest does to etcd, such as <c>start etcd</c>.</param>
     public static EtcdPhaseChange[] ManifestChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect)
         => Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}");
 
     /// <summary>
-    /// Returns a plan step that runs the checks of Test-EtcdHost. These checks write temporary files and listen on etcd's ports, so they
-    /// must run after the hosts are locked and never under -WhatIf. That is why they are a step and not a precondition of the plan.
+    /// Returns a plan step that runs the checks of Test-EtcdHost. The checks write temporary files and listen on etcd's ports. As a plan
+    /// step, they run only after the hosts are locked, and never under -WhatIf.
     /// </summary>
     /// <param name="anyData">Whether to accept etcd data of any member or cluster on the hosts, because the operation replaces that
     /// data.</param>
@@ -108,7 +108,7 @@ internal static class InstallPhase
         }
         catch (HostsFailedException)
         {
-            // Ignore the exception, because the error of each failed host has already been reported.
+            // Ignore this exception. It only says that some hosts failed, and each host's own error has already been reported.
         }
 
         return install.Result;
@@ -137,8 +137,8 @@ internal static class InstallPhase
         rows = [.. rows.Where(
             r => r is not { Check: EtcdHostCheckKind.Kubelet, IsFixedByInstall: true } || !unstarted.Contains(r.Member.Name))];
 
-        // Show the preflight warnings, except for problems that the installation will fix. The plan has already listed those fixes as
-        // steps.
+        // Show the warnings of the preflight checks. Skip the warnings about problems that the installation will fix, because the plan
+        // already shows those fixes.
         foreach (EtcdHostCheck row in rows.Where(r => r.Severity == EtcdCheckSeverity.Warning && !r.IsFixedByInstall))
         {
             context.Events.Warning($"{row.HostName}: {Text(row)}. {row.Remedy}");

@@ -106,8 +106,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         };
     }
 
-    // This method is called twice: before and after the user confirms the plan. The second call reuses the confirmed plan's topology, so
-    // that a new cluster keeps the initial-cluster-token that was generated for that plan.
+    // Inspects the hosts. This method is called twice: before and after the user confirms the plan. For a new cluster, the first call
+    // generates an initial-cluster-token. The second call reuses the topology of the confirmed plan, so that the token does not change.
     protected override async Task<ClusterInstaller> ObserveAsync(CancellationToken cancellationToken)
     {
         _keys ??= StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
@@ -135,8 +135,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         return ValueTask.CompletedTask;
     }
 
-    // Summarizes the plan's steps for the confirmation prompt. File names are omitted, because the detailed plan lists them. Omitting them
-    // is safe, because the PlanDrift class detects any file that changes after the user has confirmed.
+    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them. If a
+    // file changes after the user has confirmed, the PlanDrift class still detects the change.
     private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch

@@ -15,10 +15,10 @@ namespace EtcdHa.Core.Features.Install;
 internal static class MemberCertificatesPhase
 {
     /// <summary>
-    /// Returns the members that need new certificates, because their certificates in the staging folder are invalid or their keys are lost.
-    /// Changes nothing.
+    /// Returns the members that need new certificates, because their certificates in the staging folder are invalid or their private keys
+    /// are lost. This method changes nothing.
     /// </summary>
-    /// <param name="context">The context, whose topology has the members in their desired state.</param>
+    /// <param name="context">The cluster to check. Its topology must describe the desired state of the members.</param>
     public static async Task<IReadOnlyList<EtcdMember>> FindAsync(
         ClusterContext context, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {

@@ -9,7 +9,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Computes the differences between one host and the topology from a single inspection.</summary>
+/// <summary>Computes how a member's host differs from the topology, using facts that were already read from the host.</summary>
 internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expected, DateTimeOffset now)
 {
     private const string Absent = "absent";
@@ -37,7 +37,9 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
             Severity = severity,
         };
 
-    /// <summary>Returns the differences in the kubelet's files and unit.</summary>
+    /// <summary>
+    /// Returns the ways in which the kubelet's configuration files and systemd unit on the host differ from their desired state.
+    /// </summary>
     public IEnumerable<EtcdDifference> OfKubelet()
     {
         const string Expected = "running with its configuration";
@@ -55,7 +57,9 @@ internal sealed class MemberDifferences(MemberFacts facts, ExpectedFiles expecte
         }
     }
 
-    /// <summary>Returns the differences in kubeadmcfg.yaml, the certificates and the keys.</summary>
+    /// <summary>
+    /// Returns the ways in which the host's kubeadmcfg.yaml, certificates and private keys differ from their desired state.
+    /// </summary>
     public IEnumerable<EtcdDifference> OfFiles() => facts.Answer.Of(MemberFilesChecker.Query(_target, expected, now))
         .SelectMany(file => file.Findings.Select(finding => OfFile(file.Row.Path, finding)).Concat(OfExpiry(file.Row)));
 

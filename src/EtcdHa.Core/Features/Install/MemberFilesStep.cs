@@ -17,8 +17,9 @@ internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<Etcd
 
     protected override IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member) => InstallPhase.FileChanges(Topology, [member]);
 
-    // Validates the member's staged certificates before they are copied. A running etcd loads them at its next TLS handshake, so
-    // certificates that are expired or from another CA would disconnect all members.
+    // Validates the member's certificates in the staging folder before they are copied to the host. A running etcd loads new certificates
+    // at its next TLS handshake. Copying certificates that have expired or come from another CA would therefore disconnect the members from
+    // each other.
     protected override void Check(EtcdMember member)
     {
         if (Context.Settings.IsDryRun)

@@ -7,8 +7,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Runs a plan's steps on the members' hosts, under the quorum guard. Each step runs the same code as the cmdlet for that single step, such
-/// as Install-EtcdStaticPod.
+/// Executes an installation plan on the members' hosts, while the quorum guard protects the cluster. This class shares its code with the
+/// cmdlets that install only one component, such as Install-EtcdStaticPod.
 /// </summary>
 /// <param name="planned">The plan, and the host state from which the plan was created. The host state was read while the hosts were
 /// locked.</param>
@@ -48,7 +48,9 @@ internal sealed class MemberRunner(
         return RunInParallelAsync(startsEtcd: true, cancellationToken);
     }
 
-    /// <summary>Applies the plan, one member at a time, to the members for which the plan restarts a running etcd or kubelet.</summary>
+    /// <summary>
+    /// Executes the plan for the members that need a restart of a running etcd or kubelet. These members are changed one at a time.
+    /// </summary>
     /// <exception cref="HostsFailedException">A host failed earlier in the plan. No member is restarted, because the member on the failed
     /// host may be down.</exception>
     public Task RollAsync(CancellationToken cancellationToken)
@@ -72,8 +74,8 @@ internal sealed class MemberRunner(
         {
             try
             {
-                // Installation steps that do not start etcd reuse the host state from when the plan was created. Steps that start etcd get
-                // null instead, which makes them inspect the host again.
+                // Before starting etcd, the host must be inspected again; passing null as the known host state forces this. All other
+                // installation steps reuse the host state that was read when the plan was created.
                 MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
                 await PhasesAsync(member, InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd), isAlone: false, known, token);
             }
@@ -85,9 +87,9 @@ internal sealed class MemberRunner(
         },
         cancellationToken);
 
-    // Runs several groups of installation steps on one host, such as the kubelet steps and then the file steps. Normally, each group
-    // finishes before the next group starts. If the host has no etcd yet, the next group starts as soon as the previous group is only
-    // waiting, for example for the kubelet to start. This saves time.
+    // Runs several groups of installation steps on one host, in order. For example, one group configures the kubelet, and the next group
+    // copies files. If the host has no etcd yet, the groups may overlap to save time: the next group starts while the previous group is
+    // still waiting, for example for the kubelet to start.
     private async Task PhasesAsync(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
@@ -116,8 +118,8 @@ internal sealed class MemberRunner(
         await Task.WhenAll(begun);
     }
 
-    // Runs one group of installation steps, such as the kubelet steps, on one host. isAlone is true if no other member is being changed at
-    // the same time. Only then may the steps restart a running etcd.
+    // Runs one group of installation steps on one host, such as the steps that configure the kubelet. The steps may restart a running etcd
+    // only if isAlone is true, which means that no other member is being changed at the same time.
     private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.PlanPhase)];
@@ -127,8 +129,8 @@ internal sealed class MemberRunner(
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
-        // Mark the remaining plan steps of this host and step group as done. A successful step can be left unmarked if the host's response
-        // was lost: the step is retried, finds nothing left to change, and so reports no result.
+        // All of these plan steps succeeded, so mark as done any step that is not marked yet. A step stays unmarked if the host's response
+        // was lost: the retry of that step finds nothing left to change, and so does not mark it.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
         {
             recorder.Done(step, step.After.Sha256);

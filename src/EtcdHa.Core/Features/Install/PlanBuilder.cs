@@ -9,8 +9,8 @@ internal sealed class PlanBuilder(
     EtcdTopology topology, IReadOnlyList<MemberChanges> hosts, IReadOnlyDictionary<string, EtcdQuorumDecision> decisions)
 {
     /// <summary>
-    /// Returns all steps of the plan, numbered in execution order. The steps passed in <paramref name="before"/> come first, followed by
-    /// the steps on the hosts.
+    /// Returns all steps of the plan, numbered in execution order. The steps that the caller passes in <paramref name="before"/> come
+    /// first. The steps that change the hosts follow.
     /// </summary>
     public IReadOnlyList<EtcdPlanStep> Steps(IEnumerable<EtcdPlanStep> before)
     {
@@ -20,8 +20,9 @@ internal sealed class PlanBuilder(
                 .Select(c => Step(host, c.Phase, c.Change)).ToArray()),
         ];
 
-        // The plan first changes, in parallel, the hosts whose steps do not restart or stop a running etcd. A new cluster needs this
-        // parallel start, because a majority of its members must start together. The plan then changes the remaining hosts one at a time.
+        // Order the plan's steps. Hosts on which no running etcd is restarted or stopped are changed first, in parallel. This lets the
+        // members of a new cluster start together, which they need to form a majority. Hosts on which a running etcd is restarted or
+        // stopped are changed afterwards, one at a time.
         EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Phase)];
         IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];

@@ -23,7 +23,8 @@ internal static class PlanDocument
     /// <summary>Returns the SHA-256 of a plan's JSON text, in lower-case hex. The hash identifies the plan in locks and journals.</summary>
     public static string Sha256(EtcdPlan plan) => Sha256Sum.Of(Write(plan));
 
-    /// <exception cref="EtcdPlanException"><c>PlanFileInvalid</c>: the document is not a plan, has a different version, or is
+    /// <summary>Parses the JSON text of a plan file.</summary>
+    /// <exception cref="EtcdPlanException"><c>PlanFileInvalid</c>: the text is not a plan, has a different format version, or is
     /// inconsistent.</exception>
     /// <exception cref="EtcdTopologyException">The plan's topology cannot be read.</exception>
     public static EtcdPlan Read(string json, string fileName)

@@ -3,19 +3,19 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Compares a saved plan with a newly computed plan for the same topology and settings. Every value that can be recomputed must be equal in
-/// both plans, because someone may have edited the saved plan's file.
+/// Compares a saved plan with a newly computed plan for the same topology and settings. The comparison covers every value that can be
+/// recomputed, so that it also detects manual edits to the plan file.
 /// </summary>
 internal static class PlanDrift
 {
     private const int MaxListed = 5;
 
     /// <summary>
-    /// Rejects an outdated plan. A plan is outdated if a file, directory or systemd unit is neither in the state that the plan recorded nor
-    /// in the state that the plan produces.
+    /// Throws if a saved plan is outdated. For each file, directory and systemd unit, the plan records the state before and after its
+    /// change. The plan is outdated if the current state matches neither.
     /// </summary>
-    /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>, with the host, the target, and the recorded and current
-    /// states.</exception>
+    /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>. The message names the host, the file or unit, the recorded state and the
+    /// current state.</exception>
     public static void ThrowIfDrifted(EtcdPlan plan, EtcdPlan now)
     {
         string[] all = [.. OfHosts(plan, now), .. OfSteps(plan, now)];
@@ -28,7 +28,8 @@ internal static class PlanDrift
     }
 
     /// <summary>
-    /// Returns the step in <paramref name="steps"/> that has the same member and target as <paramref name="step"/>, or null.
+    /// Searches <paramref name="steps"/> for the plan step that changes the same file, directory or systemd unit of the same member as
+    /// <paramref name="step"/>. Returns null if there is no such step.
     /// </summary>
     public static EtcdPlanStep? FindMatchingStep(EtcdPlanStep step, IEnumerable<EtcdPlanStep> steps)
         => steps.FirstOrDefault(s =>
@@ -100,16 +101,16 @@ internal static class PlanDrift
     private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
-    // Returns whether a step now makes a different kind of change, or has a different reason, than the saved plan says. Returns false for a
-    // step that restarts a systemd unit or generates a certificate, because the reason for such a step normally changes when an interrupted
-    // plan is resumed.
+    // Compares a newly computed step with the same step in the saved plan. Returns true if the kind of change or the reason for the change
+    // differs. Steps that restart a systemd unit or generate a certificate always yield false, because their reason normally changes when
+    // an interrupted plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
         => step.RestartsUnit is null && !IsGeneratedInRun(planned)
             && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
-    // Returns whether a step that restarts etcd would now have a different effect on the quorum than the saved plan describes. The old and
-    // new descriptions of the effect are compared without their digits, because a changed member count alone is not a different effect.
+    // Compares a newly computed step that restarts etcd with the same step in the saved plan. Returns true if their descriptions of the
+    // effect on the quorum differ. Digits in the descriptions are ignored, so that a changed member count alone is not a difference.
     private static bool HasDifferentEffect(EtcdPlanStep step, EtcdPlanStep planned)
     {
         static string Words(EtcdPlanStep step) => string.Concat(step.QuorumEffect.Where(c => !char.IsAsciiDigit(c)));

@@ -34,7 +34,10 @@ internal static class PlanText
         return text.Append(plan.Summary).ToString();
     }
 
-    /// <summary>Formats a step as one line, such as <c>+ /etc/kubernetes/manifests (root:root 0700): absent</c>.</summary>
+    /// <summary>
+    /// Formats a plan step as one line that starts with a sign for the kind of change. For example,
+    /// <c>+ /etc/kubernetes/manifests (root:root 0700): absent</c> means that the directory will be created because it is absent.
+    /// </summary>
     public static string Line(EtcdPlanStep step)
     {
         string sign = step.Change switch

@@ -25,9 +25,9 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // Add a step that writes topology.yaml to the staging folder, unless the folder already has the same topology. If only one of
-            // the two topologies has a cluster ID, they still count as the same. The reason is that a new cluster's ID is saved separately,
-            // not by a step of the plan.
+            // Add a plan step that writes topology.yaml to the staging folder, unless the folder already has the same topology. When
+            // comparing the two topologies, ignore the cluster ID if only one of them has it. A new cluster's ID needs no plan step,
+            // because it is saved separately.
             StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
                 && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
@@ -123,13 +123,15 @@ internal sealed record StagedPlan(
     }
 }
 
-/// <summary>A step that writes a file or certificates to the staging folder.</summary>
+/// <summary>A plan step that writes files, such as kubeadmcfg.yaml or certificates, to the staging folder.</summary>
 internal sealed record WorkstationStep(string Action, EtcdMember? Member, string Target, EtcdChange Change, string Reason)
 {
-    /// <summary>The current content of a text file; null if the file does not exist or the target is not a text file.</summary>
+    /// <summary>
+    /// The current content of the file that this plan step writes; null if the file does not exist or is not a text file.
+    /// </summary>
     public string? Before { get; init; }
 
-    /// <summary>The planned content of a text file; null if the target is not a text file.</summary>
+    /// <summary>The new content of the file that this plan step writes; null if the file is not a text file.</summary>
     public string? After { get; init; }
 
     /// <summary>
@@ -139,10 +141,11 @@ internal sealed record WorkstationStep(string Action, EtcdMember? Member, string
     public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 
     /// <summary>
-    /// Whether this step may run in parallel with the other independent steps. The independent steps start after all other steps have run.
+    /// Whether this plan step can run in parallel. All steps that have this property set start together, after the plan's remaining staging
+    /// folder steps have run.
     /// </summary>
     public bool IsIndependent { get; init; }
 }
 
-/// <summary>The staged files to copy to a member's host.</summary>
+/// <summary>The files in the staging folder that are to be copied to a member's host.</summary>
 internal sealed record StagedMemberPlan(EtcdMember Member, string KubeadmConfig, IReadOnlyList<PlannedFile> Pki);

@@ -14,7 +14,9 @@ internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMe
 
     public EtcdStaleData StaleData { get; init; }
 
-    /// <summary>Whether to write the manifest without checking the member's files first.</summary>
+    /// <summary>
+    /// Whether to write the etcd manifest without first checking the member's files on the host, such as its certificates.
+    /// </summary>
     public bool SkipsFileCheck { get; init; }
 
     protected override string Disruption => "replace the manifest and restart etcd";

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
 /// The base class of operations that run one installation step, such as configuring the kubelet, on the hosts of selected members. The
-/// hosts are not inspected in advance, so the plan lists every change that the step might make. Each host is locked just before its first
-/// change. Each host's result is added to <see cref="EtcdOperation.Details"/>.
+/// hosts are not inspected in advance, so the plan lists every change that the step might make. Each host is locked just before the step
+/// first changes that host. The step's result for each host is added to <see cref="EtcdOperation.Details"/>.
 /// </summary>
 /// <param name="id">The ID under which the step appears in the plan.</param>
 /// <param name="description">What the step does, as one imperative sentence without a period.</param>
@@ -28,8 +28,8 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
 
     public sealed override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
     {
-        // Prefer the topology from the cluster's safety checks (Context.Guard), because the checks may have added the cluster ID to it.
-        // Context.Guard is null in the first call of this method, because the checks have not run yet.
+        // Context.Guard checks that the hosts belong to this cluster, and may add the cluster ID to its copy of the topology. Use that copy
+        // if it exists. It does not exist in the first call of this method, because the hosts have not been checked yet.
         Topology = Context.Guard?.Topology ?? Topology;
         Failure[] leftOut = [.. members.Select(TryCheck).OfType<Failure>()];
         EtcdMember[] ready = [.. members.Except(leftOut.Select(failure => failure.Member!))];
@@ -57,8 +57,10 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
 
     protected abstract IEnumerable<EtcdPhaseChange> ChangesOn(EtcdMember member);
 
-    /// <summary>Runs this installation step on one member's host.</summary>
-    /// <returns>The result object for that host.</returns>
+    /// <summary>
+    /// Runs the installation step that the derived class implements, such as configuring the kubelet, on one member's host.
+    /// </summary>
+    /// <returns>An object that describes the outcome on that host.</returns>
     protected abstract Task<object> ApplyAsync(
         HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken);
 

@@ -29,8 +29,8 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
                 IsPointOfNoReturn = true,
             }.When(freesSpace),
 
-            // If the CORRUPT alarm is active, remove the safety checks that defragmentation normally runs at the start of the command. At
-            // that point the alarm has not been cleared yet, so the quorum guard would refuse the whole command because of it.
+            // If the CORRUPT alarm is active, skip the up-front safety checks for defragmentation. They would run before this command has
+            // cleared the alarm, so the quorum guard would see the alarm and refuse the whole command.
             state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
             Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
         ]);

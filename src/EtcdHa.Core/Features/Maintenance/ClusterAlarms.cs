@@ -7,7 +7,8 @@ namespace EtcdHa.Core.Features.Maintenance;
 /// <summary>Lists and clears the alarms of a running cluster. An alarm is cleared only after its cause is verified to be gone.</summary>
 internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGuard)
 {
-    // Clear NOSPACE only if every database is below this share of its quota. Otherwise, the next writes would raise the alarm again.
+    // The NOSPACE alarm is cleared only if every member's database is below this fraction of its quota. With a fuller database, the next
+    // writes would raise the alarm again.
     private const double MostOfQuota = 0.9;
 
     /// <summary>Returns the cluster's active alarms.</summary>
@@ -75,8 +76,8 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
         }
     }
 
-    // Throws if an alarm that was just disarmed is raised again. This method sends a test write, because an alarm may return only at the
-    // next write.
+    // Throws if etcd raises an alarm again right after the alarm was disarmed. This method sends a test write, because etcd may not raise
+    // the alarm again until the next write.
     private async Task RequireNotRaisedAgainAsync(EtcdAlarmKind alarm, ClusterView view, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdAlarm> left = await ListAsync(context.Etcd, view, cancellationToken);

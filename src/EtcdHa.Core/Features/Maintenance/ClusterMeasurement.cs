@@ -12,8 +12,9 @@ internal static class ClusterMeasurement
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Quarter = TimeSpan.FromMinutes(15);
 
-    /// <param name="interval">How long to measure. Zero uses the totals since each member started.</param>
-    /// <param name="failed">Receives each member whose metrics cannot be read. Such a member has no rows in the result.</param>
+    /// <summary>Reads the etcd metrics of the given members, and converts them into measurements.</summary>
+    /// <param name="interval">How long to observe the metrics. With zero, the totals since each member started are used.</param>
+    /// <param name="failed">Called for each member whose metrics cannot be read. No measurements are returned for such a member.</param>
     public static async Task<IReadOnlyList<EtcdMeasurement>> RunAsync(
         EtcdTopology topology, IReadOnlyList<EtcdMember> members, ClusterHosts hosts, TimeSpan interval,
         Action<EtcdMember, Exception> failed, TimeProvider clock, CancellationToken cancellationToken)

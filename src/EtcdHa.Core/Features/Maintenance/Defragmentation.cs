@@ -41,7 +41,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         };
     }
 
-    /// <summary>Returns the phase that defragments the given members.</summary>
+    /// <summary>Returns the part of a plan that defragments the given members, one at a time.</summary>
     public Phase PhaseFor(IReadOnlyList<EtcdMember> members) => new("defragment", "Defragment one member at a time, the leader last")
     {
         Preconditions = [token => quorumGuard.RequirePossibleAsync(EtcdQuorumStep.Defragment, members, token)],
@@ -104,7 +104,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         }
         else
         {
-            // Stop a running backup first. etcd would wait for the snapshot transfer to finish, and block all requests meanwhile.
+            // Stop any running backup before defragmenting. During a backup, the defragmentation would wait for the snapshot transfer to
+            // finish, and etcd would block all requests during that wait.
             bool wasSaving = session is not null
                 && (await session.RunAsync("stop the running backup", BackupUnits.Stop, BackupEndTime, cancellationToken, repeatable: true))
                     .ThrowIfFailed().Answer.Value("ended") is not null;
@@ -127,8 +128,9 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
-    // Repeats a scheduled backup that was aborted so that a member could be defragmented. The leader's host takes the new backup. The
-    // backup service is also started on the defragmented member's host, to clear the failed status that the aborted backup left there.
+    // Repeats a scheduled backup that was aborted so that a member could be defragmented. The leader's host takes the new backup. This
+    // method also starts the backup service on the defragmented member's host, because the aborted backup left that service in systemd's
+    // failed state.
     private async Task RetryBackupAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;

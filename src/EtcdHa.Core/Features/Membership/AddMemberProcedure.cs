@@ -5,8 +5,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Membership;
 
-/// <param name="IsListed">Whether an interrupted earlier attempt has already added the member to etcd's member list.</param>
-/// <param name="HasOldData">Whether the host has the data of a removed member of this cluster, which etcd would never accept.</param>
+/// <param name="IsListed">Whether an interrupted earlier Add-EtcdMember has already added the new member to etcd's member list.</param>
+/// <param name="HasOldData">Whether the new member's host still has etcd data from a member that was removed from this cluster. etcd never
+/// lets a member rejoin with such data.</param>
 internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasOldData, int MembersBefore)
 {
     /// <summary>
@@ -54,7 +55,7 @@ internal sealed class AddMemberProcedure(ClusterContext context, EtcdMember newM
         EtcdMember added = TopologyRules.ValidateMember(newMember);
         MemberList list = await MemberList.ReadAsync(Context, added, added, cancellationToken);
 
-        // The member may already be in the topology if an earlier Add-EtcdMember was interrupted.
+        // Check whether the new member is already in the topology, which can happen if an earlier Add-EtcdMember was interrupted.
         EtcdTopology current = list.Current;
         bool isInTopology = current.Members.Any(m => m.Name == added.Name);
         if (isInTopology && list.Find(added) is { IsLearner: false } found)

@@ -30,12 +30,14 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     public EtcdMember Member => member;
 
-    /// <summary>The member ID that <see cref="RemoveGracefullyAsync"/> removed. Empty until that method is called.</summary>
+    /// <summary>
+    /// The ID of the member that <see cref="RemoveGracefullyAsync"/> removed from the cluster. Empty until that method is called.
+    /// </summary>
     public string RemovedId { get; private set; } = "";
 
     private Disruption Removal => new(EtcdQuorumStep.Remove, Member);
 
-    /// <summary>Locks the hosts of all members. For a member that is being added, the new member's host is locked too.</summary>
+    /// <summary>Locks the hosts of all current members. If a member is being added, also locks the new member's host.</summary>
     public Task LockAsync(CancellationToken cancellationToken) => _quorumGuard.LockAsync([Member], cancellationToken);
 
     /// <summary>Checks that the member's host does not belong to another cluster.</summary>
@@ -142,7 +144,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         await ObserveUntilAsync(IsHealthy, cancellationToken);
     }
 
-    /// <summary>Removes a learner that never started, because no other member could join while it is listed.</summary>
+    /// <summary>
+    /// Removes the member from the cluster if it was added as a learner but never started. As long as such a learner is in etcd's member
+    /// list, no other member can join.
+    /// </summary>
     public async Task RemoveUnstartedLearnerAsync(CancellationToken cancellationToken)
     {
         // A learner that never started has no name in etcd's member list, so its ID is used as its name.
@@ -166,16 +171,16 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             : null);
 
     /// <summary>
-    /// Stops a member and then removes it from the cluster, so that its clients' requests do not fail (see
-    /// <see cref="QuorumGuard.RemoveAsync"/>). If the removal fails, the member is started again. Repair-EtcdMember therefore does not use
-    /// this method: a member with wrong data must never start again.
+    /// Stops a member and then removes it from the cluster (see <see cref="QuorumGuard.RemoveAsync"/>). Stopping the member first keeps
+    /// client requests from failing during the removal. If the removal fails, this method starts the member again. Repair-EtcdMember does
+    /// not use this method, because a member with wrong data must never start again.
     /// </summary>
     public Task RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
         => _quorumGuard.RemoveAsync(Member, RemovedId = id, cancellationToken);
 
     /// <summary>
-    /// Returns the part of the plan that stops etcd on a former member's host and renames its files (<see cref="ClearHostAsync"/>). If the
-    /// host is leaving the cluster permanently, an unreachable host is not an error.
+    /// Returns the plan step that stops etcd on a former member's host and renames the member's files (<see cref="ClearHostAsync"/>). If
+    /// the host is leaving the cluster permanently, the step succeeds even if the host is unreachable.
     /// </summary>
     public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
     {
@@ -360,8 +365,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // Returns the maximum number of Raft entries by which a learner may lag behind the cluster when EtcdHa promotes it. etcd itself only
-    // requires 90 % of the leader's Raft index, which can allow a very large lag, so EtcdHa uses a stricter limit.
+    // Returns how many Raft entries a learner may be behind the cluster and still be promoted to a voting member. This limit is stricter
+    // than etcd's own. etcd promotes a learner that has reached 90 % of the leader's Raft index, and such a learner can still be very far
+    // behind.
     private static ulong MaxLag(ulong newest) => Math.Clamp(newest / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)

@@ -56,13 +56,16 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     }
 
     /// <summary>
-    /// Finds a topology member in etcd's member list by its peer URL. Names are not compared, because the member's name may now belong to a
-    /// different member.
+    /// Finds the entry in etcd's member list that has the same peer URL as the given member of the topology. The search does not use the
+    /// member's name, because a different member may have taken over that name.
     /// </summary>
     public EtcdQuorumMember? Find(EtcdMember member)
         => cluster.Members.FirstOrDefault(m => m.PeerUrls.Contains(member.PeerUrl(cluster.Topology)));
 
-    /// <summary>Returns a voting member's entry in etcd's member list. The entry may have the member's old or new peer URL.</summary>
+    /// <summary>
+    /// Returns the entry in etcd's member list for a voting member that is being changed. The entry may have the peer URL from either
+    /// before or after the change.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>MemberListMismatch</c>: the member is not listed, or is a learner.</exception>
     public EtcdQuorumMember Voter(EtcdMember before, EtcdMember after)
         => (Find(before) ?? Find(after)) is { IsLearner: false } found ? found : throw Differs($"{before} is not a voting member");

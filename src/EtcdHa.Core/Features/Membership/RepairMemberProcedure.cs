@@ -35,12 +35,12 @@ internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembe
 /// <summary>Replaces a member: removes it from the cluster, and adds it again with data from the others.</summary>
 internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember member) : MembershipProcedure<RepairMemberState>(context)
 {
-    /// <summary>The address of a replacement host, or null to keep the current host.</summary>
+    /// <summary>The IP address of the new host that the repaired member moves to; null if the member stays on its current host.</summary>
     public string? Address { get; init; }
 
     /// <summary>
-    /// The SSH target of the replacement member's host. If null, the SSH settings of the replaced member are reused. If
-    /// <see cref="Address"/> is set, it then replaces the host name in those settings.
+    /// The SSH target of the host that runs the member after the repair. If null, the member keeps its previous SSH settings, except that a
+    /// new <see cref="Address"/> becomes the SSH host name.
     /// </summary>
     public EtcdSshTarget? SshTarget { get; init; }
 
@@ -148,8 +148,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
             + "Its data directory is renamed, not deleted";
     }
 
-    // Returns the member that replaces the repaired one. If the replacement has a new IP address, its SSH target is changed to that
-    // address, so that SSH does not connect to the old host.
+    // Returns the member as it will be configured after the repair. If the member gets a new IP address, its SSH target is also changed to
+    // that address, so that SSH does not connect to the old host.
     private EtcdMember Repaired()
     {
         string address = Address is null ? member.Address : TopologyRules.ValidateMember(member with { Address = Address }).Address;

@@ -5,8 +5,8 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks that existing certificates on the host match the kubeadm HA etcd guide and the staging folder's CA, and reports those that would
-/// be replaced.
+/// A preflight check of the certificates that already exist on a host. The certificates must be as the kubeadm HA etcd guide describes, and
+/// must be signed by the CA in the staging folder. The check reports each certificate that an installation would replace.
 /// </summary>
 internal sealed class CertificatesCheck : IHostCheck
 {

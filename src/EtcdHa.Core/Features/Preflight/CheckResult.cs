@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Features.Preflight;
 internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Severity, string Finding, string Remedy = "")
 {
     /// <summary>
-    /// The path, port or other item that this result is about. Empty if the preflight check has only one result per host.
+    /// The item that was checked, such as a path or a port. Empty if the preflight check yields only one result per host.
     /// </summary>
     public string Target { get; init; } = "";
 
@@ -31,7 +31,8 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
         => new(check, EtcdCheckSeverity.Error, finding, remedy);
 
     /// <summary>
-    /// Creates an error result from an exception. Removes the host name prefix from the message, because the result row shows the host.
+    /// Converts an exception to a failed preflight check result. If the exception's message starts with the host name, that prefix is
+    /// removed, because the output already shows the host.
     /// </summary>
     public static CheckResult Of(EtcdHostCheckKind check, EtcdHaException error, string host)
     {
@@ -40,7 +41,10 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
         return Error(check, finding, error.RecommendedAction) with { ErrorId = error.ErrorId };
     }
 
-    /// <summary>Creates a warning for a value that is missing from the host's output because a command on the host failed.</summary>
+    /// <summary>
+    /// Creates a warning that a preflight check could not be performed. Used when a command on the host failed, so the host did not report
+    /// the value that the check needs.
+    /// </summary>
     public static CheckResult Unknown(EtcdHostCheckKind check, string what)
         => Warn(check, $"the host did not report {what}", "Log in to the host and perform the check manually.");
 }

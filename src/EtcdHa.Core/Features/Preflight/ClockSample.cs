@@ -8,8 +8,8 @@ namespace EtcdHa.Core.Features.Preflight;
 internal sealed record ClockSample(TimeSpan Offset, TimeSpan Uncertainty)
 {
     /// <summary>
-    /// Returns a script that prints the host's current time. To measure the clock offset, the script runs twice: before and after the other
-    /// scripts in the same SSH round trip.
+    /// Returns a script that prints a host's current time. To measure the offset of the host's clock, EtcdHa runs this script twice in one
+    /// SSH round trip: at the start and at the end of a batch of scripts.
     /// </summary>
     public static string Script(string when) => $"printf 'clock|%s\\n' \"$(date +%s.%N)\" # {when}";
 

@@ -23,8 +23,9 @@ internal static class DiskLatencyCheck
     /// does for its write-ahead log. It takes the write times from dd's output, so they do not include the time to start a process. On
     /// BusyBox, the script syncs with fsync instead of fdatasync.
     /// </summary>
-    /// <param name="isVerdictEnough">Whether to try a quicker test first, which measures the total time of batches of ten writes. If every
-    /// batch takes less than 10 ms, each single write is also below the 10 ms limit.</param>
+    /// <param name="isVerdictEnough">Whether the caller needs only a pass or fail result. If so, the script first runs a quicker test that
+    /// times batches of ten writes. The disk passes if every batch takes less than 10 ms, because each single write is then also below the
+    /// limit of 10 ms.</param>
     public static string Script(EtcdTopology topology, bool isVerdictEnough) => PreflightFunctions.Nearest + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id

@@ -15,8 +15,8 @@ internal sealed class DiskSpaceCheck : IHostCheck
     private const long InodeWarningThreshold = 1000;
     private const long InodeErrorThreshold = 50;
 
-    // Measures the free disk space, and the size of any existing etcd data. Existing data reduces the free space that the member still
-    // needs.
+    // Returns a query that measures the host's free disk space and the size of any existing etcd data. The size matters because a member
+    // that already has data on the disk needs less additional space.
     public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + $$"""
         for path in {{PosixShell.Join(Paths(subject))}}; do
             printf 'space|%s|%s\n' "$(stat -f -c '%a|%S|%d|%c' -- "$(nearest "$path")")" "$path"

@@ -43,7 +43,7 @@ internal static class HostPreflight
 
     private static string NewMarker() => "etcdha-preflight-" + Convert.ToHexString(RandomNumberGenerator.GetBytes(8));
 
-    // Returns the ports on all other hosts that the given host must be able to reach.
+    // Returns the etcd ports that one host must be able to connect to: the ports on every other host of the cluster.
     private static IEnumerable<(HostPreflightRun Host, int Port)> Ports(HostPreflightRun of, IEnumerable<HostPreflightRun> all)
         => all.Where(e => e != of).SelectMany(e => TemporaryListener.Ports(e.Subject), (e, port) => (e, port));
 

@@ -2,7 +2,9 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>A preflight check of one host. It adds a query to the host's inspection and evaluates the result.</summary>
+/// <summary>
+/// A preflight check of one host. The check supplies a script that collects facts on the host, and then evaluates the script's output.
+/// </summary>
 internal interface IHostCheck
 {
     /// <summary>

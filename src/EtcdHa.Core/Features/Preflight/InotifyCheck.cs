@@ -36,8 +36,8 @@ internal sealed class InotifyCheck : IHostCheck
             yield break;
         }
 
-        // Warn about low inotify limits only if the kubelet is not running. A running kubelet already has the inotify instances and watches
-        // that it needs. The limit must allow two watches per cgroup: one for the kubelet and one for systemd.
+        // Warn about low inotify limits only if the kubelet is not running, because a running kubelet already has the inotify resources
+        // that it needs. max_user_watches must allow two watches per cgroup: one for the kubelet and one for systemd.
         bool isRunning = answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
         yield return !isRunning && instances < used + KubeletInstances ? Warn(
                 Kind,

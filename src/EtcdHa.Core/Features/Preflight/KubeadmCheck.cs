@@ -5,7 +5,8 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks kubeadm on the host. Only <c>-Generator Kubeadm</c> needs kubeadm, and its minor version should match the topology.
+/// Checks that kubeadm is installed on the host and has the topology's Kubernetes minor version. kubeadm is needed only if the operator
+/// specifies <c>-Generator Kubeadm</c>.
 /// </summary>
 internal sealed class KubeadmCheck : IHostCheck
 {

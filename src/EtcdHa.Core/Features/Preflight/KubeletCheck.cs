@@ -28,8 +28,8 @@ internal sealed class KubeletCheck : IHostCheck
             ];
     }
 
-    // A stopped kubelet is an error only if it has already been configured. A kubelet that was just installed from a package crash-loops
-    // until it is configured.
+    // Reports a stopped kubelet as an error only if the kubelet has already been configured to run etcd. A kubelet that was just installed
+    // from a package has no configuration yet, so it is normal for it to crash-loop.
     private static CheckResult OfUnit(UnitState unit, bool isConfigured)
     {
         string state = $"{unit.ActiveState}, {unit.SubState}";

@@ -11,7 +11,8 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>Checks that etcd's ports are free or used by this member's own etcd, and that no other etcd is running on the host.</summary>
 internal sealed class PortCheck : IHostCheck
 {
-    // A command line may contain secrets, so the script extracts only etcd's name and data directory.
+    // Returns a script that finds the processes that listen on etcd's ports. From the command line of an etcd process, the script reports
+    // only the member name and the data directory, because other arguments may contain secrets.
     public HostQuery Query(PreflightSubject subject) => new(HostProcesses.UidFunction + $$"""
         owner=$(stat -L -c %u -- {{PosixShell.Quote(subject.Topology.DataDirectory)}} 2>/dev/null) || owner=0
         ports={{PosixShell.Quote(string.Join('|', Desired(subject).Select(w => w.Key.Port).Distinct()))}}
@@ -69,8 +70,8 @@ internal sealed class PortCheck : IHostCheck
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(PreflightSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
-    // Returns the processes that listen on the host's ports. An etcd process that runs under an unrelated user account is never treated as
-    // this member's etcd, even if it has the member's name and data directory.
+    // Returns the processes that listen on the host's ports, and marks the process that is this member's etcd. That process must have the
+    // member's name and data directory, and must not run under an unrelated user account.
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);

@@ -1,6 +1,8 @@
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Shell functions that several checks share. Each script includes the functions that it uses.</summary>
+/// <summary>
+/// Shell functions that several preflight checks share. The script of each check includes only the functions that it uses.
+/// </summary>
 internal static class PreflightFunctions
 {
     /// <summary>The timeout, in seconds, of a preflight check's TCP connection test.</summary>

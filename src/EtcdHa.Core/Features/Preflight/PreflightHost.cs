@@ -9,7 +9,8 @@ internal sealed record PreflightHost(
     EtcdMember Member, string HostName, ExpectedFiles Expected, HostSession? Session, EtcdHaException? Failure)
 {
     /// <summary>
-    /// The host's response to the queries that were already sent while the plan was created; null if no queries were sent.
+    /// The facts that were already read from this host while the installation plan was created; null if the host has not been inspected
+    /// yet.
     /// </summary>
     public HostAnswer? Known { get; init; }
 

@@ -61,12 +61,13 @@ internal static class ReachabilityCheck
                 "The host has no route to the member or cannot resolve its name. On the host, run 'ip route get' and 'getent hosts'.");
     }
 
-    /// <summary>Returns a description of why a connection failed.</summary>
+    /// <summary>Returns the reason why a TCP connection test failed, based on the test command's exit code and output.</summary>
     public static string DescribeFailure(string code, string output)
         => IsTimeout(code, output) ? $"no response within {PreflightFunctions.ConnectSeconds} s" : Reason(output);
 
     /// <summary>
-    /// Returns the text after the last colon, such as the reason in "mkdir: cannot create directory 'x': Permission denied".
+    /// Extracts the reason from a command's error message by taking the text after the last colon. For example, the reason in "mkdir:
+    /// cannot create directory 'x': Permission denied" is "Permission denied".
     /// </summary>
     public static string Reason(string output)
         => output[(output.LastIndexOf(": ", StringComparison.Ordinal) is >= 0 and int at ? at + 2 : 0)..];

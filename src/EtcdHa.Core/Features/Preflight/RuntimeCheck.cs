@@ -12,9 +12,9 @@ namespace EtcdHa.Core.Features.Preflight;
 /// </summary>
 internal sealed class RuntimeCheck : IHostCheck
 {
-    // Returns a query for the cgroup driver that the kubelet is already configured with. The query prints the driver from the kubelet's
-    // configuration file first, and then the driver from the --cgroup-driver flag. The last printed value is used, because the flag
-    // overrides the file.
+    // Returns a host query that reads the cgroup driver from the kubelet's existing configuration. The driver can be set in the kubelet's
+    // configuration file and in the --cgroup-driver flag. The flag overrides the file, so the query prints the flag's value last, and the
+    // last printed value is used.
     public HostQuery Query(PreflightSubject subject) => new HostQuery($$"""
         for file in {{PosixShell.Join(KubeletOptions.GuideConfigPath, subject.Kubelet.ConfigPath)}}; do
             if [ -f "$file" ]; then sed -n 's/^cgroupDriver: *"\{0,1\}\([a-z]*\).*/kubelet-driver|\1/p' "$file"; fi

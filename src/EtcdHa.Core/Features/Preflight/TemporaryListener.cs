@@ -14,8 +14,8 @@ namespace EtcdHa.Core.Features.Preflight;
 internal static class TemporaryListener
 {
     /// <summary>
-    /// The time after which the temporary TCP listener of the port check exits by itself. This frees the ports even if the workstation or
-    /// the SSH connection is lost.
+    /// How long the temporary TCP listener on etcd's ports may run before it exits by itself. This limit frees the ports even if the
+    /// workstation crashes or the SSH connection is lost.
     /// </summary>
     public static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(45);
 

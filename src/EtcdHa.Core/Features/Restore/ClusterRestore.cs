@@ -219,8 +219,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
 
-        // Get the revision of the restored snapshot. If the snapshot is not on the workstation, read it from the temporary restore folder
-        // on a host. An interrupted cleanup may have deleted that folder on some hosts, so choose a host that still has the folder.
+        // Get the etcd revision of the restored snapshot. If the snapshot is not on the workstation, read the revision from the copy of the
+        // snapshot in a host's temporary restore folder. Choose a host that still has this folder, because an interrupted cleanup may have
+        // deleted the folder on some hosts.
         DataPosition? position = state.Source.Content is { } content
             ? DataPosition.Of(content)
             : await HostDatabase.PositionAsync(
@@ -229,8 +230,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
         long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).LatestRevision;
 
-        // Take the first scheduled backup only now, after the cluster's revision was read to detect client writes since the restore. A
-        // backup writes a key to etcd, which raises the revision and would look like a client write.
+        // Take the restored cluster's first scheduled backup. This must happen after the cluster's revision has been read above. That
+        // revision is used to detect whether clients have written to etcd since the restore. A backup also writes an etcd key, so an
+        // earlier backup would be mistaken for a client write.
         if (restored.BackupSchedule is not null)
         {
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
@@ -265,7 +267,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
 
     public ValueTask DisposeAsync() => _snapshot?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>Verifies that etcd's member list contains exactly the planned members, all as voters.</summary>
+    /// <summary>
+    /// Verifies that etcd's member list contains exactly the members of the restored cluster's topology, and that none of them is a
+    /// learner.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>RestoreMemberListMismatch</c>.</exception>
     internal static void RequirePlanned(EtcdQuorum found)
     {
@@ -282,8 +287,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
     }
 
-    // Returns the ID by which a later command recognizes an interrupted restore and resumes it. The ID includes the etcd image, because the
-    // restored data depends on the image: only some etcd versions can raise the revision during a restore.
+    // Returns the ID of a restore. A later command uses the ID to recognize an interrupted restore and resume it. The ID includes the etcd
+    // image, because different images can produce different restored data: only some etcd versions can raise the etcd revision during a
+    // restore.
     private static string IdOf(RestoreSource source, EtcdTopology desired)
         => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
@@ -295,8 +301,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         return restored with { ClusterId = EtcdIds.Hex(EtcdIds.ClusterId(restored)) };
     }
 
-    // Returns the state from which to resume an interrupted restore of the same snapshot or surviving member. Returns null if no such
-    // restore can be resumed.
+    // Looks on the hosts for an interrupted restore that used the same source (a snapshot or a surviving member) as the current restore.
+    // Returns the state from which to resume the interrupted restore, or null if there is none that can be resumed.
     private static RestoreState? Resumed(RestoreState state)
     {
         RestoreRecord[] marks =
@@ -309,8 +315,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return null;
         }
 
-        // An interrupted restore cannot be resumed if etcd has already run on some restored members while other members are still not
-        // restored. The remaining members would get the same cluster ID as their peers, but older data. In that case, start a new restore.
+        // Do not resume an interrupted restore if etcd has already run on some restored members while other members are not yet restored.
+        // The members restored later would have the same cluster ID as the members that have already run, but older data. Return null in
+        // that case, so that a new restore starts.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
         return hasRun && resumed.Pending.Length > 0 ? null : resumed;
@@ -365,8 +372,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             : throw new EtcdClusterException(EtcdError.RestoreHostUnreachable, string.Join(", ", unnamed), why) { Subject = topology };
     }
 
-    // Inspects the hosts again just before the restore stops members. The cluster may have regained its quorum while the snapshot was being
-    // uploaded.
+    // Inspects the hosts again just before the restore stops members, and checks that stopping them is still safe. This second inspection
+    // is needed because the cluster may have regained its quorum while the snapshot to restore was being uploaded.
     private async Task RequireStoppableAsync(RestoreState state, CancellationToken cancellationToken)
     {
         RestoreState now = state with { Hosts = await ObserveHostsAsync(state.Desired, cancellationToken) };
@@ -384,9 +391,10 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         await MemberRemover.StopAsync(session, state, context.Settings.StopTimeout, context.Log, cancellationToken);
     }
 
-    // Returns the newest etcd revision known before the restore, and the higher revision at which the restored cluster starts. If an
-    // interrupted restore saved these revisions on the hosts, the saved values are returned. Otherwise, the first call computes them from
-    // the members' old data and caches them. Make the first call before the old data is moved aside.
+    // Returns two etcd revisions: the newest revision known before the restore, and the higher revision at which the restored cluster
+    // starts. If an interrupted restore saved both revisions on the hosts, the saved values are returned. If none were saved, the first
+    // call computes them from the members' old data and caches them. The first call must therefore happen before the restore moves the old
+    // data aside.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions

@@ -14,7 +14,9 @@ internal sealed class RecoveryOptions(ClusterContext context)
 {
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(15);
 
-    /// <param name="snapshots">The intact snapshots. A snapshot of another cluster is listed as unusable.</param>
+    /// <summary>Inspects the members' hosts and lists the ways in which the cluster can be recovered.</summary>
+    /// <param name="snapshots">The intact snapshots that are available for a restore. A snapshot of another cluster is listed in the result
+    /// as unusable.</param>
     /// <returns>The recovery options, best first. Empty if all members are healthy.</returns>
     public async Task<IReadOnlyList<EtcdRecoveryOption>> FindAsync(
         IReadOnlyList<EtcdSnapshot> snapshots, CancellationToken cancellationToken)

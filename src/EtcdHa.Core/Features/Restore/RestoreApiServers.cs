@@ -85,8 +85,9 @@ internal sealed class RestoreApiServers(
     {
         await host.InspectAsync(cancellationToken);
 
-        // Restart an API server only if it uses at least one restored member. This rule protects production during a test restore on other
-        // hosts: the test topology may be a copy that still lists the production API servers.
+        // Restart an API server only if its etcd endpoints include at least one restored member. This rule protects the production API
+        // servers when a restore is tested on separate hosts. The topology for such a test may be a copy of the production topology that
+        // still lists the production control plane hosts.
         if (host.Found.Manifest is { } manifest
             && !ControlPlaneInspector.UsesMembers(
                 (await ControlPlaneInspector.InspectApiServerAsync(host.Session, topology, cancellationToken)).Rows))

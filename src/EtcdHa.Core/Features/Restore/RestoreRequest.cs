@@ -7,7 +7,7 @@ internal sealed record RestoreRequest(string ClusterName)
     /// <summary>The absolute path of the snapshot to restore.</summary>
     public string? SnapshotPath { get; init; }
 
-    /// <summary>The name of the member whose data is restored to all members.</summary>
+    /// <summary>The name of a surviving member. If no snapshot file is given, the cluster is restored from this member's data.</summary>
     public string? Survivor { get; init; }
 
     /// <summary>The names of members whose hosts are permanently lost.</summary>

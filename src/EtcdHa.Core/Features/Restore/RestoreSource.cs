@@ -5,7 +5,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>The data that a cluster is restored from: a snapshot on the workstation, or the database of a surviving member.</summary>
-/// <param name="Id">Identifies the source when a restore is resumed: the file's SHA-256, or the member's name.</param>
+/// <param name="Id">The SHA-256 of the snapshot file, or the name of the surviving member. This value identifies the data when an
+/// interrupted restore is resumed.</param>
 internal sealed record RestoreSource(string Id)
 {
     /// <summary>
@@ -34,8 +35,8 @@ internal sealed record RestoreSource(string Id)
     }
 
     /// <summary>
-    /// Returns why a snapshot does not belong to the topology's cluster, or null if it does. Compares peer URLs, because each restore gives
-    /// the members new IDs.
+    /// Checks whether a snapshot was taken from the topology's cluster. Returns null if it was, and an explanation if it comes from another
+    /// cluster. The check compares the members' peer URLs rather than their IDs, because each restore gives the members new IDs.
     /// </summary>
     public static string? WhyForeign(EtcdSnapshot snapshot, EtcdTopology topology)
     {
@@ -44,8 +45,12 @@ internal sealed record RestoreSource(string Id)
             ? null : "the snapshot comes from another cluster, whose members have the peer URLs " + string.Join(", ", peers);
     }
 
-    /// <summary>Downloads the surviving member's database to the workstation, and checks it like a snapshot.</summary>
-    /// <param name="folder">The folder for the temporary copy, which uses disk space until the caller closes <see cref="File"/>.</param>
+    /// <summary>
+    /// Downloads the etcd database of the member from which the cluster is restored. The downloaded copy gets the same integrity checks as
+    /// a snapshot file.
+    /// </summary>
+    /// <param name="folder">The workstation folder for the temporary copy. The copy occupies disk space until the caller closes
+    /// <see cref="File"/>.</param>
     /// <exception cref="EtcdHaException"><c>SurvivorDataCorrupt</c>, <c>SnapshotCorrupt</c>, <c>SnapshotUnwritable</c>.</exception>
     public async Task<RestoreSource> FetchAsync(RemoteFile database, string folder, CancellationToken cancellationToken)
     {

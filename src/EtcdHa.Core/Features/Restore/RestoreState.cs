@@ -27,9 +27,9 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
     public EtcdMember[] Missing => [.. Desired.Members.Except(Members)];
 
     /// <summary>
-    /// The members whose data still has to be restored. There is one special case: the restore's source is a surviving member that has not
-    /// been restored yet. In that case all reachable members are pending, even members that were already restored, because the surviving
-    /// member's data may have changed since it was copied to them.
+    /// The members whose data still has to be restored. A restore can copy its data from a surviving member. Until that survivor has itself
+    /// been restored, its data can still change, so earlier copies may be outdated. During that time, this list contains all reachable
+    /// members, even those that were already restored.
     /// </summary>
     public EtcdMember[] Pending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
         ? Members

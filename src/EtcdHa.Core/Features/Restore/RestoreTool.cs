@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Features.Restore;
 /// The tool that builds a data directory from a snapshot. It runs from the member's etcd image, so that the data format matches the
 /// member's etcd version.
 /// </summary>
-/// <param name="Functions">Shell code that defines <c>run</c>, which runs a program from the image with <c>$folder</c> mounted as
-/// <c>/restore</c>.</param>
+/// <param name="Functions">Shell code that defines the shell function <c>run</c>. That function runs a program from the etcd image, with
+/// the host directory <c>$folder</c> mounted at <c>/restore</c>.</param>
 /// <param name="Program">The program name: etcdutl if the image has it (etcd 3.5 and later), otherwise etcdctl.</param>
 /// <param name="CanBumpRevision">Whether the tool supports --bump-revision. False for etcd before 3.4.27 and 3.5.10.</param>
 internal sealed record RestoreTool(string Functions, string Program, bool CanBumpRevision)
@@ -20,10 +20,11 @@ internal sealed record RestoreTool(string Functions, string Program, bool CanBum
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Pulls the member's etcd image if the host lacks it, and finds the tool in that image that restores snapshots (etcdutl or etcdctl).
-    /// Does not change the member.
+    /// Finds out whether the member's etcd image restores snapshots with etcdutl or with etcdctl. The image is pulled first if the host
+    /// lacks it. The member itself is not changed.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>RestoreToolUnavailable</c>, and those of <see cref="ImagePuller.PullAsync"/>.</exception>
+    /// <exception cref="EtcdHostException"><c>RestoreToolUnavailable</c>, or any error from
+    /// <see cref="ImagePuller.PullAsync"/>.</exception>
     public static async Task<RestoreTool> FindAsync(
         HostSession session, MemberTarget target, OperationLog log, CancellationToken cancellationToken)
     {

@@ -1,8 +1,11 @@
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>The content of a report, which <see cref="ReportJson"/> and <see cref="ReportHtml"/> write.</summary>
-/// <remarks>A report contains no secrets: only the hashes of key files, the names of environment variables, and no passwords from
-/// arguments. The JSON always has all these properties, in this order. <c>etcd-report.schema.json</c> describes them.</remarks>
+/// <summary>The content of a cluster report. <see cref="ReportJson"/> writes it as JSON, and <see cref="ReportHtml"/> as HTML.</summary>
+/// <remarks>
+/// A report contains no secrets. Key files appear only as hashes, environment variables appear only by name, and passwords in command-line
+/// arguments are left out. The JSON always contains every property of this record, in the order of declaration.
+/// <c>etcd-report.schema.json</c> describes the properties.
+/// </remarks>
 internal sealed record ClusterReport
 {
     /// <summary>

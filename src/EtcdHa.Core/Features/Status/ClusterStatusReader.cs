@@ -19,7 +19,10 @@ internal sealed class ClusterStatusReader(
     ISshConnector connector, bool throughSsh, SshTargetResolver targets, IReadOnlyList<EtcdBackup> backups, TimeSpan time,
     TimeProvider clock)
 {
-    /// <summary>Queries one cluster. A failure is returned as the state Unknown, with its reason.</summary>
+    /// <summary>
+    /// Queries the status of one cluster. If the query fails, this method returns a status with the state Unknown and the reason for the
+    /// failure.
+    /// </summary>
     public async Task<EtcdClusterStatus> ReadAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -41,9 +44,9 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    // Returns the cluster's quorum status, and adds a problem for each setting that will cause harm when a member next starts, such as
-    // --force-new-cluster. The settings are read from the member's manifest. If the member's host was not inspected, they are read from the
-    // command line of the running etcd.
+    // Returns the cluster's quorum status, extended with a problem entry for each dangerous etcd setting. A setting is dangerous if it
+    // causes harm at the member's next start, as --force-new-cluster does. The settings are read from the member's manifest, or from the
+    // command line of the running etcd if the member's host was not inspected.
     private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
     {
         Problems =
@@ -93,9 +96,9 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
-        // Wait until the members have answered or timed out. Then allow the optional checks (certificate expiry and --force-new-cluster)
-        // another 10% of the timeout for the whole status query. The limit is short because these checks hang if a host is down or a
-        // firewall drops traffic to the peer port.
+        // Wait until the members have answered or timed out. Then give the two optional checks (certificate expiry and --force-new-cluster)
+        // a little more time: 10% of the timeout for the whole status query. A longer wait would delay the status, because these checks
+        // hang if a host is down or a firewall drops traffic to the peer port.
         await Task.WhenAny(observing);
         queryLimit.CancelAfter(time * 0.1);
         await Task.WhenAll(observing, ending, saving, forcing, controlPlane);

@@ -7,8 +7,10 @@ using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Inspects a member's host for a report: the operating system, kubelet, runtime, image, certificates, and the files that the
-/// kubeadm guide lists. Changes nothing.</summary>
+/// <summary>
+/// Inspects a member's host for the cluster report, without changing anything. The inspection covers the operating system, the kubelet, the
+/// container runtime, the etcd image, the certificates, and the files that the kubeadm HA etcd guide lists.
+/// </summary>
 internal static class HostInspector
 {
     /// <summary>
@@ -25,8 +27,8 @@ internal static class HostInspector
         HostAnswer answer = await session.QueryAsync(
             [files, kubelet, new HostQuery("") { Steps = pod }, ReportQuery.Query, HostEtcd.ManifestQuery], cancellationToken);
 
-        // The --initial-cluster* flags in the host's manifest keep their values from the member's first start. Accept those values as the
-        // desired ones, so that the report does not show them as configuration drift.
+        // Copy the --initial-cluster* flags from the host's manifest into the desired manifest. These flags keep the values that they had
+        // at the member's first start, so the report must not show them as configuration drift.
         string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
         pod = MemberSteps.StaticPod(target.Topology, target.Member, kept);
         return new ReportedHost(
@@ -39,13 +41,12 @@ internal static class HostInspector
             Certificates(target, expected, answer));
     }
 
-    // Checks whether a file or folder should appear in the cluster report. Two folders are left out: the static pod folder and the
-    // kubelet's drop-in folder. EtcdHa requires no particular owner or mode for these two folders.
+    // Checks whether a file or folder should appear in the cluster report. The static pod folder and the kubelet's drop-in folder do not
+    // appear, because EtcdHa requires no particular owner or mode for them.
     private static bool IsOfMember(StepChange change) => change.Step is FileStep or DirectoryStep { Enforce: true };
 
-    // Returns the rows of the cluster report for the kubelet's drop-in and configuration file. The desired content of these files depends
-    // on the kubelet version. So if the host has no supported kubelet version, the result is instead a row that marks the kubelet's systemd
-    // unit as invalid.
+    // Returns the cluster report's rows for the kubelet's drop-in and configuration file. These files can be checked only if the host has a
+    // supported kubelet version. If it does not, this method returns one row that marks the kubelet's systemd unit as invalid.
     private static IEnumerable<ReportFile> KubeletFiles(EtcdMember member, HostQuery<KubeletDecision> kubelet, HostAnswer answer)
     {
         try

@@ -28,7 +28,7 @@ internal static class ReportBuilder
             Backups = new(material.BackupSchedule, material.Backups.Where(b => b.ClusterId is { } id && id == ClusterId(material))),
             ControlPlane = [.. material.ControlPlane.Select(host => new ReportControlPlaneHost(host))],
 
-            // Summary is set below, because it is computed from the rest of the report.
+            // This null is a placeholder. The report's summary is filled in below, because it is computed from the rest of the report.
             Summary = null!,
         };
         return report with { Summary = ReportSummarizer.Of(report, material) };

@@ -3,7 +3,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>The desired settings that all members share.</summary>
+/// <summary>The part of a cluster report that lists the topology's cluster-wide settings.</summary>
 internal sealed class ReportCluster(EtcdTopology topology)
 {
     public string Name { get; } = topology.ToString();

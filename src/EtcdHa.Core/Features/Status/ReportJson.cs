@@ -18,7 +18,10 @@ internal static class ReportJson
     /// <summary>The JSON Schema of a report.</summary>
     public static string Schema { get; } = ReportResource.Read(SchemaResource);
 
-    /// <summary>The JSON, with LF line endings and a final newline. HTML characters are escaped, so a page can embed it.</summary>
+    /// <summary>
+    /// Returns a report as JSON text, with LF line endings and a final newline. Characters that are special in HTML are escaped, so that
+    /// the JSON can be embedded in an HTML page.
+    /// </summary>
     public static string Write<T>(T report) => JsonSerializer.Serialize(report, Options).ReplaceLineEndings("\n") + "\n";
 
     private sealed class UtcSeconds : JsonConverter<DateTimeOffset>

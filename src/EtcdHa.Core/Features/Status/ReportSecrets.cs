@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Redacts secrets in the free-text settings of a topology.</summary>
+/// <summary>Redacts secrets, such as passwords in extra etcd arguments, before a topology's settings are shown in a report.</summary>
 internal static partial class ReportSecrets
 {
     private const string Redacted = "(redacted)";
 
-    /// <summary>An extra argument as <c>name=value</c>. Passwords are redacted, also inside a URL.</summary>
+    /// <summary>Formats an extra etcd argument as <c>name=value</c>. Passwords are redacted, including passwords inside a URL.</summary>
     public static string Argument(EtcdNameValue argument) => argument.Name + "=" + (SecretName().IsMatch(argument.Name)
         ? Redacted
         : UserInformation().Replace(argument.Value, "://" + Redacted + "@"));

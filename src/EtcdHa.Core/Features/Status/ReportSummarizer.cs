@@ -6,8 +6,8 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Computes the summary of a report: the key figures and the findings.</summary>
 internal static class ReportSummarizer
 {
-    // A certificate that expires within this number of days is reported as expiring soon. kubeadm's leaf certificates are valid for a year,
-    // and a month is enough time to schedule a renewal.
+    // A certificate that expires within this number of days is reported as expiring soon. 30 days leave enough time to schedule the renewal
+    // of kubeadm's one-year certificates.
     internal const int FewDays = 30;
 
     public static ReportSummary Of(ClusterReport report, ReportMaterial material)

@@ -5,13 +5,13 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Formats the values of a report, independently of the culture.</summary>
 internal static class ReportText
 {
-    /// <summary>A UTC time for JSON, <c>2026-11-26T10:44:41Z</c>.</summary>
+    /// <summary>Formats a time in UTC for JSON, such as <c>2026-11-26T10:44:41Z</c>.</summary>
     public static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>A UTC time for display, <c>2026-11-26 10:44:41</c>.</summary>
+    /// <summary>Formats a time in UTC for display, such as <c>2026-11-26 10:44:41</c>.</summary>
     public static string Moment(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
 
-    /// <summary>A UTC date, <c>2026-11-26</c>.</summary>
+    /// <summary>Formats a date in UTC, such as <c>2026-11-26</c>.</summary>
     public static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     /// <summary>Formats a duration, such as <c>12.3 ms</c>, <c>4.56 s</c> or <c>2 min 5 s</c>.</summary>

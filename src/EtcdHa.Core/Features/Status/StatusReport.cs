@@ -21,16 +21,19 @@ internal static class StatusReport
         }, ExitCode(sorted));
     }
 
-    /// <summary>The client URL of the first member. It distinguishes clusters that have the same name.</summary>
+    /// <summary>
+    /// Returns the client URL of the cluster's first member. The status report uses this URL to tell apart clusters that have the same
+    /// name.
+    /// </summary>
     public static string Endpoint(EtcdClusterStatus cluster) => cluster.Topology.Members[0].ClientUrl(cluster.Topology);
 
-    /// <summary>The active alarms. Null if no member could read them.</summary>
+    /// <summary>Returns the cluster's active etcd alarms, or null if the alarms could not be read from any member.</summary>
     public static IReadOnlyList<string>? Alarms(EtcdClusterStatus cluster) => cluster.Alarms.Count > 0
         || cluster.Quorum.Members.Any(m => m is { ServingState: EtcdServingState.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
 
     /// <summary>
-    /// Distinguishes an empty list of status values from an unknown list. Returns null (unknown) if <paramref name="list"/> is empty and no
-    /// member answered the status request. Otherwise, returns the list unchanged.
+    /// Returns a list from a cluster's status, or null if the content of that list is unknown. The content is unknown if the list is empty
+    /// and no member answered the status request.
     /// </summary>
     public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
         => cluster.Versions.Count > 0 || list.Count > 0 ? list : null;
@@ -103,8 +106,8 @@ internal static class StatusReport
     private static string[] Figure(string label, double? value, string unit = "")
         => value is { } known ? [string.Create(CultureInfo.InvariantCulture, $"{label}={known:0.#}{unit}")] : [];
 
-    // Returns one output line for each distinct entry in the clusters' Notes property. If several clusters have the same entry, its line
-    // says how many.
+    // Returns the notes from the clusters' status as lines of text. A note that applies to several clusters is printed only once, together
+    // with the number of those clusters.
     private static IEnumerable<string> Notes(EtcdClusterStatus[] clusters) => clusters.SelectMany(s => s.Notes).GroupBy(note => note)
         .Select(same => clusters.Length == 1 ? $"Note: {same.Key}" : $"Note for {same.Count()} of {clusters.Length} clusters: {same.Key}");
 

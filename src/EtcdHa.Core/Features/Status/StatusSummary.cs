@@ -75,8 +75,8 @@ internal static class StatusSummary
                 cluster.State == EtcdClusterState.NoQuorum ? "List the recovery options:" : "If quorum is lost, list the recovery options:",
                 CommandText.For(cluster.Topology, "Get-EtcdRecoveryOption"));
 
-            // The cluster has no quorum, so suggest only the recovery commands above. The troubleshooting commands below work only if the
-            // cluster has quorum.
+            // The cluster has no quorum, so do not go on to suggest commands for troubleshooting individual members. Those commands work
+            // only if the cluster has quorum.
             yield break;
         }
 

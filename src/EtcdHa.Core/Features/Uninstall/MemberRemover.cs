@@ -15,11 +15,15 @@ internal static class MemberRemover
 {
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Stops etcd on a member's host, and moves the member's files aside.</summary>
+    /// <summary>
+    /// Stops etcd on a member's host, and renames the member's data directory, certificates and kubelet configuration instead of deleting
+    /// them.
+    /// </summary>
     /// <param name="wait">How long to wait for etcd to exit after its manifest is removed.</param>
     /// <param name="onlyData">True to leave the certificates and the kubelet configuration in place, for a member that will start
     /// again.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back, and nothing else was moved.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time. The manifest was put back, and no other file
+    /// was moved.</exception>
     public static async Task<EtcdMemberRemoval> RemoveAsync(
         HostSession session, EtcdTopology topology, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken,
         bool onlyData = false)

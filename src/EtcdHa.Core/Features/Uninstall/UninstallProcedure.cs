@@ -8,21 +8,27 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Uninstall;
 
+/// <summary>What was found on the hosts before their members are uninstalled.</summary>
 /// <param name="Hosts">The state of each member whose host could be inspected.</param>
 /// <param name="LeftOut">The hosts that could not be inspected, or that failed a safety check.</param>
 internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnlyList<Failure> LeftOut)
 {
-    /// <summary>The effect of stopping the members on the quorum, or null if none of them is running.</summary>
+    /// <summary>
+    /// How the quorum is affected when the uninstall stops its members; null if none of the members to uninstall is running.
+    /// </summary>
     public EtcdQuorumDecision? Effect { get; init; }
 
     /// <summary>
-    /// Whether the uninstall stops running members of a cluster that remains in service, and so must not break the quorum.
+    /// Whether the uninstall must preserve the quorum. This is true if the uninstall stops running members while the rest of the cluster
+    /// stays in service.
     /// </summary>
     public bool MustKeepQuorum { get; init; }
 
     public EtcdMember[] Running => [.. Hosts.Where(host => host.IsRunning).Select(host => host.Member)];
 
-    /// <summary>Describes how stopping the members affects the quorum. Empty if none of the members is running.</summary>
+    /// <summary>
+    /// Describes how the quorum is affected when the uninstall stops its members. Empty if none of the members to uninstall is running.
+    /// </summary>
     public string EffectText => Effect is null ? "" : string.Create(
         CultureInfo.InvariantCulture,
         $"etcd on {string.Join(", ", Effect.Member)} stops; {Effect.Remaining} of {Effect.Voters} stay healthy, quorum {Effect.Quorum}")
@@ -80,8 +86,7 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
             members, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
         var state = new UninstallState([.. members.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
 
-        // Call RemoveAsync for the hosts that have no member installed. The call changes nothing on these hosts; it only reports them as
-        // Unchanged.
+        // Report each host that has no member installed as Unchanged. RemoveAsync writes that report, and changes nothing on such a host.
         await RemoveAsync([.. state.Hosts.Where(host => !host.IsPresent)], "", cancellationToken);
         if (state.Running.Length == 0)
         {
@@ -93,8 +98,8 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
         {
             Effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, state.Running), view, TimeSpan.Zero),
 
-            // The quorum must be kept if any member keeps running. That is the case if only some members are uninstalled, or if the cluster
-            // has members that the topology does not list.
+            // The uninstall must preserve the quorum if any member will keep running. Members keep running if only some members are
+            // uninstalled, or if the cluster has members that the topology does not list.
             MustKeepQuorum = !endsCluster || view.Quorum.Members.Any(m => m.Member is null),
         };
     }

@@ -12,8 +12,8 @@ namespace EtcdHa.Core.Features.Upgrade;
 /// </summary>
 internal static class ClusterDowngrade
 {
-    // How long to wait for the members to report the new downgrade state. The leader checks the cluster version every 4 s, and each member
-    // checks its storage version every 5 s.
+    // How long to wait for the members to report that etcd's downgrade mode was turned on or off. The change takes several seconds, because
+    // etcd's leader checks the cluster version only every 4 s, and each member checks its storage version only every 5 s.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(30);
 
     // How long to keep checking the members' status after asking etcd to enable or cancel a downgrade. etcd's reply alone is unreliable. A
@@ -51,8 +51,8 @@ internal static class ClusterDowngrade
                 throw refusal ?? new EtcdClusterException(EtcdError.DowngradeFailed, topology, why) { Subject = topology };
             }
 
-            // Turn on etcd's downgrade mode only if all members respond, because the data format version of an unreachable member is
-            // unknown.
+            // Turn on etcd's downgrade mode only if all members respond. EtcdHa cannot check which storage version the data of an
+            // unreachable member has.
             if (!isDoubtful && !isTaken && endpoint is not null && (target is null || rows.All(r => r.HasQuorum == true)))
             {
                 try
@@ -71,8 +71,8 @@ internal static class ClusterDowngrade
         }
     }
 
-    // Checks whether a member has applied the request to enable a downgrade, or to cancel it if the target version is null. A member that
-    // already runs the target version counts as done, even though it reports no downgrade in progress.
+    // Checks whether a member has applied a request to enable or cancel an etcd downgrade. A null target version means a request to cancel.
+    // A member that already runs the target version counts as done, even though it reports no downgrade in progress.
     private static bool IsDone(EtcdEndpointHealth row, Version? target) => target is null
         ? row.DowngradeTarget is null
         : EtcdImage.MinorOf(row.Version) == target.Minor

@@ -13,9 +13,9 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>
-/// Runs the checks before and after an upgrade or downgrade of etcd. This class also lists the stages of the upgrade (<see cref="Hops"/>),
-/// such as one stage per intermediate etcd version. It does not change the members itself: the caller runs one installation plan for each
-/// stage.
+/// Runs the checks before and after an upgrade or downgrade of etcd. This class also splits the upgrade into stages (<see cref="Hops"/>),
+/// for example to install an intermediate etcd version first. This class does not change any member. The caller does that, by running one
+/// installation plan for each stage.
 /// </summary>
 /// <param name="view">The current state of the cluster, including all hosts.</param>
 /// <param name="desired">The desired topology, from <see cref="UpgradePath.Desired"/>.</param>
@@ -24,8 +24,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
 
-    // How long to wait for etcd to update its cluster version after all members run the new etcd version. The leader checks the members'
-    // versions every 4 s.
+    // How long to wait for etcd to update its cluster version, counted from when all members run the new etcd version. The update is not
+    // immediate, because the etcd leader checks the members' versions only every 4 seconds.
     private static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(30);
 
     private readonly Version? _oldest = Oldest(view);
@@ -55,7 +55,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// </summary>
     public bool DowngradesDataBefore(EtcdTopology hop) => DowngradesData && hop == Last;
 
-    /// <summary>Checks whether installing the topology <paramref name="hop"/> upgrades any member to a newer etcd minor version.</summary>
+    /// <summary>
+    /// Checks whether one stage of an upgrade moves any member to a newer etcd minor version. <paramref name="hop"/> is the topology that
+    /// this stage installs.
+    /// </summary>
     public bool RaisesMinor(EtcdTopology hop)
         => VersionOf(hop)?.Minor > (Hops.TakeWhile(earlier => earlier != hop).Select(VersionOf).LastOrDefault() ?? _oldest)?.Minor;
 
@@ -67,21 +70,22 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         && VersionOf(desired)?.Minor > EtcdUpgrade.LastWithV2Store;
 
     /// <summary>
-    /// An upgrade installs a sequence of topologies. This is the first topology in that sequence that has the desired etcd version. Once
-    /// all members run this topology, the upgrade can no longer be rolled back.
+    /// The topology for the upgrade stage that first installs the desired etcd version. Once all members have completed this stage, the
+    /// upgrade can no longer be rolled back.
     /// </summary>
     public EtcdTopology Last => Hops.First(hop => hop.ImageTag == desired.ImageTag);
 
     /// <summary>
-    /// Whether an unfinished etcd downgrade must be canceled before this upgrade starts. This is true if the upgrade installs a newer etcd
-    /// minor version than the downgrade's target version.
+    /// Whether an unfinished etcd downgrade must be canceled before this upgrade starts. For example, an unfinished downgrade to etcd 3.5
+    /// must be canceled before installing 3.6. The value is true whenever the desired etcd minor version is newer than the target of the
+    /// downgrade.
     /// </summary>
     public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
     /// <summary>
-    /// An unhealthy member that may still be starting after an interrupted upgrade; null if there is none. A member qualifies if its
-    /// kubelet is running and its manifest has an expected etcd version. The expected versions are the oldest version that any member runs,
-    /// and the version that the upgrade installs next.
+    /// An unhealthy member that may simply still be starting after an interrupted upgrade; null if there is none. The member's kubelet must
+    /// be running. In addition, the member's manifest must specify either the oldest etcd version that runs in the cluster, or the etcd
+    /// version that the upgrade installs next.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
@@ -117,8 +121,9 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         => DowngradeMinor(view) is not null || (wasBegun && All(view).Distinct().Count() > 1);
 
     /// <summary>
-    /// Returns the topology to install in order to roll back an unfinished upgrade or downgrade. The returned topology has the original
-    /// etcd version, taken from a member that still has that version. Returns null if no member still has the original version.
+    /// Returns the topology that rolls back an unfinished etcd upgrade or downgrade. That topology specifies the etcd version that the
+    /// cluster had before the version change began. The version is read from a member that has not been changed yet. Returns null if all
+    /// members have already been changed.
     /// </summary>
     /// <param name="wasDowngradeBegun">Whether EtcdHa has recorded the start of a downgrade.</param>
     public static EtcdTopology? RollbackTarget(ClusterView view, bool wasDowngradeBegun)
@@ -175,9 +180,9 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
     public IEnumerable<EtcdUpgradeCheck> Evaluate()
     {
-        // An interrupted upgrade can leave a member with a manifest whose etcd version does not start. Such an unhealthy member causes only
-        // a warning, because the current command replaces that manifest. A member that is unhealthy with an expected etcd version causes an
-        // error.
+        // Find the unhealthy members whose manifest specifies an unexpected etcd version: neither the oldest running version nor the
+        // version to install next. An interrupted upgrade can leave such a manifest behind. These members cause only a warning, because
+        // this upgrade replaces their manifests. Any other unhealthy member causes an error.
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)

@@ -38,16 +38,16 @@ internal static partial class UpgradePath
             return [desired];
         }
 
-        // The topology's Kubernetes version determines the format of the etcd manifest. An upgrade normally changes the Kubernetes version
-        // last. However, an intermediate etcd version may need the new manifest format. The upgrade then changes the Kubernetes version
-        // first, with a separate restart of the members. That separate restart is omitted if a member already runs the intermediate etcd
-        // version, as in a resumed upgrade or a rollback.
+        // Build the list of upgrade stages. The topology's Kubernetes version determines the format of the etcd manifest, and is normally
+        // changed in the last stage. If an etcd version on the upgrade path needs the new manifest format, the Kubernetes version is
+        // changed in an extra stage before that etcd version is installed. The extra stage restarts the members. The extra stage is omitted
+        // if a member already runs that etcd version, as in a resumed upgrade or a rollback.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // Choose the patch release for an intermediate etcd minor version. If a member already runs a newer patch release of that minor
-            // version than EtcdHa would choose, use the member's release, so that the member is not downgraded.
+            // Choose the image tag for the next etcd minor version on the upgrade path. If a member already runs a newer patch release of
+            // that minor version than EtcdHa's default, use the member's patch release. The default release would downgrade that member.
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {

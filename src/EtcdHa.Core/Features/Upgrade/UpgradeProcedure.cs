@@ -15,7 +15,7 @@ namespace EtcdHa.Core.Features.Upgrade;
 /// </summary>
 internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVersion, EtcdPlanSettings Install)
 {
-    /// <summary>Whether to leave one member at its current version, so that a rollback stays possible.</summary>
+    /// <summary>Whether to leave one member on its current etcd version, so that the upgrade can still be rolled back.</summary>
     public bool HoldLast { get; init; }
 
     /// <summary>Whether to allow a downgrade to the previous etcd minor version.</summary>
@@ -24,8 +24,8 @@ internal sealed record UpgradeRequest(string? EtcdVersion, string? KubernetesVer
 
 /// <summary>The observed state of the cluster, from which an upgrade is planned.</summary>
 /// <param name="Held">The member that stays on its current etcd version because of -HoldLast; null if none does.</param>
-/// <param name="FirstPlan">The plan that installs the first etcd version of the upgrade; an upgrade can pass through several versions. Null
-/// if etcd's downgrade mode must be enabled or cancelled before this plan can be computed.</param>
+/// <param name="FirstPlan">An upgrade can install several etcd versions in turn. This is the plan that installs the first of those
+/// versions. Null if the plan cannot be computed yet, because etcd's downgrade mode must first be enabled or cancelled.</param>
 internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, EtcdMember? Held, EtcdPlan? FirstPlan)
 {
     /// <summary>Whether the cluster has the desired etcd version and no interrupted upgrade has left unfinished work.</summary>
@@ -36,7 +36,10 @@ internal sealed record UpgradeState(ClusterUpgrade Upgrade, ClusterView View, Et
     public EtcdMember[] MembersOf(EtcdTopology hop) => [.. hop.Members.Where(m => !IsHeldAt(hop) || m.Name != Held!.Name)];
 }
 
-/// <summary>Upgrades, downgrades or rolls back etcd, version by version and one member at a time.</summary>
+/// <summary>
+/// Upgrades or downgrades etcd, or rolls back an unfinished upgrade. The members are updated one at a time. If the change passes through
+/// several etcd versions, all members get each version in turn.
+/// </summary>
 internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest request) : Procedure<UpgradeState>(context)
 {
     private EtcdMember? _held;
@@ -131,8 +134,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ClusterUpgrade upgrade = state.Upgrade;
         Version version = ClusterUpgrade.VersionOf(hop)!;
 
-        // Choose the name of this upgrade step. Normally the name is the etcd version that the step installs. If an earlier step already
-        // installs that etcd version, this step changes only the manifest format, and is named after its Kubernetes version.
+        // Name this upgrade step after the etcd version that it installs. If an earlier step already installs that etcd version, this step
+        // only updates the manifest for another Kubernetes version. In that case, name the step after the Kubernetes version.
         string name = upgrade.Hops.First(h => ClusterUpgrade.VersionOf(h) == version) == hop ? $"{version}" : hop.KubernetesVersion;
         EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
         EtcdMember[] restarted =
@@ -266,8 +269,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         catch (EtcdHaException e) when (upgrade.DowngradesDataBefore(hop)
             && e.Id is EtcdError.UpgradeRefused or EtcdError.PlanBreaksQuorum)
         {
-            // The downgrade was refused before any member was changed. etcd's downgrade mode was already enabled in preparation, so disable
-            // that mode again.
+            // The downgrade was refused before any member was changed. This command had already enabled etcd's downgrade mode, so disable
+            // the downgrade mode again.
             await SetDowngradeAsync(null, cancellationToken);
             Context.Events.Warning("The etcd downgrade was cancelled.");
             throw;
@@ -287,8 +290,9 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.UpgradePaused, Context.Topology, versions) { Subject = hop };
         }
 
-        // Clear the staging folder's "downgrade in progress" marker, because all members run the same etcd version again. Keep the marker
-        // if this command is itself a downgrade of etcd's data, or if -HoldLast leaves one member on a different etcd version.
+        // All members now run the same etcd version, so clear the "downgrade in progress" marker in the staging folder. There are two
+        // exceptions, in which the marker is kept: this command downgrades etcd's data format, or -HoldLast has left one member on a
+        // different etcd version.
         Context.Staging.IsDowngrading &= upgrade.DowngradesData || isHeld;
     }
 

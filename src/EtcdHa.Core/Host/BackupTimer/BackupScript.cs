@@ -25,13 +25,13 @@ internal static class BackupScript
     /// </summary>
     public const string LeaderTest = "--is-leader";
 
-    // The etcd key that records the leader's last backup, with the value "MEMBER-ID UNIX-TIME". The key is outside /registry, so Kubernetes
-    // does not see it.
+    // The etcd key in which the backup script records the last backup taken on the etcd leader's host. The value has the format "MEMBER-ID
+    // UNIX-TIME". The etcd key is outside /registry, so Kubernetes does not see it.
     private const string RecordKey = "/etcdha/last-backup";
 
-    // The maximum age of the etcd leader's last backup, in backup intervals. If that backup is older, the followers' hosts take backups
-    // too. The limit is above 1 because systemd can start a backup late: by a random delay (up to a twelfth of the interval), plus the
-    // timer's accuracy (one minute).
+    // The maximum age of the last backup taken on the etcd leader's host, as a multiple of the backup interval. If that backup is older
+    // than this limit, the followers' hosts take backups too. The limit is more than one interval, because systemd can start a backup late.
+    // systemd adds a random delay of up to a twelfth of the interval, and its timer can fire up to one minute late.
     private const double MaxAgeInIntervals = 1.25;
 
     // The disk space, in bytes, that must remain free after a backup is written. This reserve leaves room for the etcd database to grow.

@@ -25,7 +25,7 @@ internal static class BackupUnits
     /// <summary>The paths of the backup timer, service and script on a host.</summary>
     public static IReadOnlyList<string> Paths { get; } = [TimerPath, $"{UnitDirectory}/{Service}", ScriptPath];
 
-    /// <summary>The commands that reload the units, enable the timer at boot, and start it.</summary>
+    /// <summary>The shell commands that reload systemd, enable the backup timer at boot, and start the timer.</summary>
     public const string Enable = $"""
         systemctl daemon-reload
         systemctl enable --quiet -- {Timer}

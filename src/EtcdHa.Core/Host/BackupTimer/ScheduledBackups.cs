@@ -46,7 +46,7 @@ internal sealed record ScheduledBackups(bool IsEnabled, bool HasFailed, string? 
     /// <summary>The cluster ID in the host's current data; null if the host has no data.</summary>
     public string? ClusterId { get; init; }
 
-    /// <summary>Whether systemd has loaded the current unit files.</summary>
+    /// <summary>Whether systemd has loaded the latest version of the unit files for the scheduled etcd backups.</summary>
     public bool IsLoaded { get; init; }
 
     public TimeSpan? Interval { get; init; }

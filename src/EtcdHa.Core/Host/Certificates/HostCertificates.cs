@@ -27,7 +27,7 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
 
         """;
 
-    // Prints the source address that the host uses to reach another address.
+    // Defines a shell function that takes a destination IP address, and prints the source IP address that the host uses to reach it.
     private const string SourceFunction = """
         source_to() { ip -o route get "$1" 2>/dev/null | sed -n 's/.* src \([^ ]*\).*/source|\1/p'; }
 
@@ -164,12 +164,12 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         };
     }
 
-    // Checks whether a regular file's mode has any of the given permission bits. A symbolic link is never reported, because its mode has no
-    // effect.
+    // Checks whether a path is a regular file whose mode has any of the permission bits in "others". Returns false for a symbolic link,
+    // because a link's own mode does not control access.
     private static bool IsAccessibleToOthers(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
 
-    // Checks that a peer certificate lists the source addresses from which its host connects to the other members. etcd requires this,
-    // unless the certificate has no SANs (listener_tls.go).
+    // Checks that the SANs of a peer certificate include each source IP address from which the member connects to the other members. etcd
+    // rejects a peer connection from any other address, unless the certificate has no SANs at all (listener_tls.go).
     private static EtcdCertificateStatus WithSources(EtcdCertificateStatus peer, IReadOnlyList<string> sources)
     {
         string missing = string.Join(", ", sources.Except(peer.SubjectAlternativeName));

@@ -24,8 +24,8 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     public CertificateDocument? Document => CertificateDocument.TryRead(Pem, out _);
 
     /// <summary>
-    /// Returns a query that reads the named certificates from a directory on a host. The query's result is keyed by kubeadm's base name,
-    /// such as <c>etcd/peer</c>, and omits missing files.
+    /// Returns a query that reads certificate files from a directory on a host. Each name is a relative path without the .crt extension,
+    /// such as <c>etcd/peer</c>. The query's result maps each name to its certificate. Missing files are left out.
     /// </summary>
     public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(string directory, IEnumerable<string> names) => new(
         Function.ReplaceLineEndings("\n")
@@ -55,9 +55,10 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // Estimate when the staging folder's certificate was issued. Its notBefore field does not help, because kubeadm copies that field
-        // from the CA. There are two estimates, and each can be later than the real time: the file's modification time (if the folder was
-        // copied), and notAfter minus the configured validity period (if that period has since been shortened). Use the earlier estimate.
+        // Estimate when the certificate in the staging folder was issued. Its notBefore field does not tell, because kubeadm copies that
+        // field from the CA. One estimate is the file's modification time, which is too late if the folder was copied. Another estimate is
+        // notAfter minus the configured validity period, which is too late if the user has since shortened that period. Use the earlier of
+        // the two.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// <param name="WrittenAt">The last write time of the write-ahead log, by the host's clock; null if there is no log.</param>
 internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMember, WalMetadata? Metadata, DateTimeOffset? WrittenAt)
 {
-    // Defines the shell function that inspects a data directory. The function prints the first bytes of the three newest write-ahead log
-    // files, which are the last three in name order. The newest file alone is not enough, because a power failure can leave it empty.
+    // The source of a shell function that inspects etcd's data directory. The function prints the first bytes of the three newest
+    // write-ahead log files. Reading only the newest file would not be enough, because a power failure can leave that file empty.
     private static readonly string Function = MissingMount.Function + $$"""
         data_directory() {
             missing_mounts "$1" "$2"
@@ -35,9 +35,9 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         """.ReplaceLineEndings("\n");
 
     /// <summary>
-    /// The cluster's member list as stored in this member's database, with one line of JSON per member. Each line is truncated after the
-    /// peer URLs, for example <c>{"id":1,"peerURLs":["https://…"]</c>. Reading the list scans the whole database, so it is read only if the
-    /// host has no etcd manifest.
+    /// etcd's member list as stored in this data directory's database, with one line of JSON per member. Each line ends after the peer
+    /// URLs, as in <c>{"id":1,"peerURLs":["https://…"]</c>. The list is read only if the host has no etcd manifest, because reading it
+    /// requires a scan of the whole database.
     /// </summary>
     public string Listed { get; init; } = "";
 
@@ -49,7 +49,7 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         entry => entry.StartsWith(FormattableString.Invariant($"{{\"id\":{ids.MemberId},"), StringComparison.Ordinal)
             && entry.Contains($"\"{peerUrl}\"", StringComparison.Ordinal));
 
-    /// <summary>The file system that should hold this data directory but is not mounted. Null if no mount is missing.</summary>
+    /// <summary>The unmounted file system that should hold this data directory; null if there is no such file system.</summary>
     public MissingMount? MissingMount { get; init; }
 
     /// <summary>Returns a query for the state of a member's data directory on its host.</summary>
@@ -69,8 +69,8 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
     }
 
     /// <summary>
-    /// Returns a query for the number of bytes that a joining member has received from the leader so far. The number is the size of the
-    /// member's database or of its temporary snapshot file, whichever is larger. The result is null if neither file exists.
+    /// Returns a host query that measures how many bytes a joining member has received from the leader so far. The query returns the size
+    /// of the member's database or of its temporary snapshot file, whichever is larger. It returns null if neither file exists.
     /// </summary>
     public static HostQuery<long?> ReceivedQuery(EtcdTopology topology)
     {

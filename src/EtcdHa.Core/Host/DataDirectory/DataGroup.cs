@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Finds the members that could form a cluster again because their data has the same cluster ID. A member without a write-ahead log is
-/// excluded, because it cannot start with its old identity.
+/// Finds the members whose data directories have the same cluster ID. These members could form a cluster again. A member without a
+/// write-ahead log is excluded, because the log stores the member ID and cluster ID that the member needs to start.
 /// </summary>
 internal static class DataGroup
 {

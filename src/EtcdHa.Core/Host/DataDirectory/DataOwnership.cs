@@ -4,15 +4,16 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// The member and cluster that the data on a host belongs to. The IDs in the data are compared with the IDs computed from the topology.
+/// Tells which member and cluster the etcd data on a host belongs to. To find out, the member ID and cluster ID stored in the data are
+/// compared with the IDs computed from the topology.
 /// </summary>
-/// <param name="Text">A description of the owner, with the IDs; empty if there is no data.</param>
+/// <param name="Text">A description of whose data it is, including the IDs. Empty if the host has no etcd data.</param>
 internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
 {
     /// <summary>
-    /// Whether the member that owns the etcd data was identified by looking it up in the member list inside that data. Normally, the owner
-    /// is identified by computing its member ID from the topology. That computation is impossible for a member that was added, repaired or
-    /// moved after the cluster was bootstrapped.
+    /// Whether EtcdHa used the member list stored in the etcd data to find out which member the data belongs to. Normally, EtcdHa instead
+    /// computes the member's ID from the topology. It cannot compute the ID of a member that was added, repaired or moved after the cluster
+    /// was bootstrapped.
     /// </summary>
     public bool IsListed { get; init; }
 
@@ -60,8 +61,9 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             ? " (the data is from a cluster that had the same members but used etcd's default initial-cluster-token)"
             : "";
 
-    // Returns a warning text if another cluster could have the same member and cluster IDs. The kubeadm HA etcd guide sets no
-    // initial-cluster-token, so all clusters that are built by that guide on the same addresses have the same IDs.
+    // Returns a warning that the data on a host could be from an older cluster with the same member and cluster IDs. Returns an empty
+    // string if the IDs are unique. Clusters on the same addresses get the same IDs unless their initial-cluster-token differs, and the
+    // kubeadm HA etcd guide sets no token.
     private static string SharedIds(EtcdTopology topology) => EtcdIds.AreUnique(topology)
         ? ""
         : "; the data could also be from an older cluster on the same addresses, because the initial-cluster-token is not unique";

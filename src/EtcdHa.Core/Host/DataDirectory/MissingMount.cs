@@ -2,22 +2,24 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.DataDirectory;
 
-/// <summary>A file system that is configured to hold a member's data and is not mounted. etcd then runs on the empty mount point, so the
-/// contents of the data directory say nothing about the member's data.</summary>
+/// <summary>
+/// A file system that should hold a member's data directory, but is not mounted. While it is unmounted, the data directory may look empty
+/// even though the member's data still exists.
+/// </summary>
 /// <param name="MountPoint">The configured mount point.</param>
-/// <param name="Source">The file that configures it: /etc/fstab or a systemd mount unit.</param>
+/// <param name="Source">The file that configures the mount: /etc/fstab or a systemd mount unit.</param>
 internal sealed record MissingMount(string MountPoint, string Source)
 {
     /// <summary>
-    /// The shell function <c>missing_mounts DATA WAL</c>, whose arguments are etcd's data directory and write-ahead log directory. The
-    /// function prints each file system that should hold one of these directories but is not mounted. A file system with the noauto mount
-    /// option is printed only if etcd's write-ahead log cannot be found.
+    /// The source of the shell function <c>missing_mounts DATA WAL</c>. The function prints each unmounted file system that should hold
+    /// etcd's data directory (DATA) or write-ahead log directory (WAL). It ignores a file system that has the noauto mount option, unless
+    /// etcd's write-ahead log is missing.
     /// </summary>
     public static string Function => ShellScript.Load("missing-mounts.sh");
 
     /// <summary>
-    /// Returns the first unmounted file system that the <c>missing_mounts</c> shell function (<see cref="Function"/>) printed; null if it
-    /// printed none.
+    /// Parses the output of the <c>missing_mounts</c> shell function, which lists the unmounted file systems that should hold etcd's data.
+    /// Returns the first file system in the list, or null if the list is empty.
     /// </summary>
     public static MissingMount? Read(RemoteAnswer answer)
         => answer.Rows("not-mounted", 2).Select(row => new MissingMount(row[0], row[1])).FirstOrDefault();

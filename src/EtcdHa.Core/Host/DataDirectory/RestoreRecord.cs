@@ -5,15 +5,16 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// The progress of an unfinished restore, as saved on a host. Any workstation can read this record to resume the restore.
+/// The progress of an unfinished restore of the etcd cluster, as saved on a host. Any workstation can read this record to resume the
+/// restore.
 /// </summary>
 /// <param name="Token">The initial-cluster-token of the restored cluster.</param>
 /// <param name="Source">Identifies what is being restored. The value consists of the snapshot's SHA-256 (or the name of the surviving
 /// member), the cluster ID and the etcd image.</param>
-/// <param name="HasStarted">Whether members may already be running with the restored data. If true, no further host may be restored with
-/// this <paramref name="Token"/>.</param>
-/// <param name="HasFile">Whether the complete snapshot is on the host.</param>
-/// <param name="IsReady">Whether the member's restored data is complete but not yet moved into place.</param>
+/// <param name="HasStarted">Whether some members may already be running with the restored data. If true, it is too late to restore another
+/// host with the same <paramref name="Token"/>.</param>
+/// <param name="HasFile">Whether the snapshot has been completely uploaded to the host.</param>
+/// <param name="IsReady">Whether the member's restored data has been fully built, and only has to be moved into place.</param>
 internal sealed record RestoreRecord(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)
 {
     /// <summary>

@@ -15,13 +15,14 @@ internal static class StaleData
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Decides what to do with etcd data that is already on the host of a member that is about to start: keep the data, rename its
-    /// directory, or throw. Has no side effects.
+    /// Decides what to do if a member is about to start and its host already has etcd data. The method either keeps the data, plans to
+    /// rename the data directory, or throws. The method does not change the host.
     /// </summary>
-    /// <param name="changes">The changes that start the member, including a <see cref="MoveAsideStep"/>.</param>
-    /// <param name="answer">The host's response, with the manifest's state and the result of
-    /// <see cref="DataDirectoryState.Query"/>.</param>
-    /// <returns>The given changes. The <see cref="MoveAsideStep"/> is enabled if the directory must be renamed.</returns>
+    /// <param name="changes">The planned changes that install the member. One of them is a <see cref="MoveAsideStep"/>, which can rename
+    /// the data directory.</param>
+    /// <param name="answer">The results of inspecting the host's etcd manifest and data directory
+    /// (<see cref="DataDirectoryState.Query"/>).</param>
+    /// <returns>The planned changes, with the <see cref="MoveAsideStep"/> enabled if the data directory must be renamed.</returns>
     /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryNotAdoptable</c>: nothing was changed.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<StepChange> changes, HostAnswer answer)
     {
@@ -49,8 +50,8 @@ internal static class StaleData
     }
 
     /// <summary>
-    /// Renames the member's existing data directory if <paramref name="changes"/> requests the rename (<see cref="MoveAsideStep"/>).
-    /// Otherwise, does nothing.
+    /// Renames the member's existing data directory if the planned <paramref name="changes"/> include that rename
+    /// (<see cref="MoveAsideStep"/>). Does nothing if no rename is planned.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>DataDirectoryInUse</c>: an etcd process is using the data; nothing was moved.</exception>
     public static async Task MoveAsync(

@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal static class V2StoreCheck
 {
     /// <summary>
-    /// The exit code of the v2 check script if the member's data contains etcd v2 keys. Before it exits with this code, the script restores
-    /// the member's old manifest.
+    /// The exit code with which the script that runs <c>etcdutl check v2store</c> reports that the member's data contains etcd v2 keys.
+    /// Before the script exits with this code, it puts the member's old manifest back.
     /// </summary>
     public const int HasContent = 75;
 

@@ -63,7 +63,8 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         return null;
     }
 
-    // Computes the CRC-32C (Castagnoli) checksum that etcd's write-ahead log uses, continuing from seed like Go's crc32.Update.
+    // Computes the CRC-32C (Castagnoli) checksum that etcd's write-ahead log uses. As in Go's crc32.Update, the parameter "seed" is the
+    // checksum of the preceding data.
     private static uint Checksum(uint seed, byte[] data)
     {
         uint crc = ~seed;
@@ -75,8 +76,8 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         return ~crc;
     }
 
-    // Parses either of two protobuf messages in etcd's write-ahead log: Record or Metadata. Both have two numeric fields, and Record also
-    // has a bytes field. A message with any other field is invalid.
+    // Parses a protobuf message of the type Record or Metadata from etcd's write-ahead log. Both types have two numeric fields. Record also
+    // has a third field, which holds bytes. A message with more fields than these is invalid.
     private static (ulong? First, ulong? Second, byte[] Data)? ReadMessage(ReadOnlySpan<byte> bytes)
     {
         using var input = new CodedInputStream(bytes.ToArray());

@@ -9,18 +9,18 @@ namespace EtcdHa.Core.Host.Files;
 internal static class FilePlacement
 {
     /// <summary>
-    /// Compares the desired files with the host's state, and returns the necessary changes. Throws if the host has a different CA
-    /// certificate. Has no side effects.
+    /// Compares the desired files with the files on a host, and returns the changes that are needed. Does not change the host.
     /// </summary>
-    /// <param name="caPath">The path of the CA certificate, which must be one of the files that <paramref name="steps"/> install.</param>
-    /// <param name="refusal">The error to throw if the host has a different CA certificate; null to replace that certificate.</param>
+    /// <param name="caPath">The path of the CA certificate on the host. <paramref name="steps"/> must install a file at this path.</param>
+    /// <param name="refusal">The error to throw if the host's CA certificate differs from the desired one. Pass null to allow the host's CA
+    /// certificate to be replaced.</param>
     public static IReadOnlyList<StepChange> Decide(
         IReadOnlyList<HostStep> steps, HostState state, string caPath, EtcdHostException? refusal)
     {
         IReadOnlyList<StepChange> changes = StepComparer.Compare(steps, state);
 
-        // Treat a symbolic link at the CA certificate's path like a different CA certificate, because only a regular file is accepted
-        // there.
+        // The host's CA certificate conflicts with the desired one if its content differs. It also conflicts if the path is not a regular
+        // file, for example if it is a symbolic link.
         const StepDifference OtherCa = StepDifference.Content | StepDifference.Kind;
         return refusal is not null
             && changes.Any(c => c.Path == caPath && c.Step is FileStep && (c.Difference & OtherCa) != 0)

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Host.Files;
 /// file from standard input, writes it to a private temporary directory, and verifies it. Finally, it renames the files to their real paths
 /// and syncs them to disk, so that a power failure cannot leave an empty file.</para>
 /// <para>Files in the SSH user's home directory are written as that user, because root would follow any symbolic links that the user has
-/// placed there. They are written after root's files have been written to their temporary directories.</para>
+/// placed there. The user's files are written after the files owned by root have been written to temporary directories.</para>
 /// <para>The script removes its temporary directories when it exits. If a power failure leaves any behind, a later EtcdHa command removes
 /// them.</para>
 /// <para>The script is safe to run again after a dropped connection: it removes the temporary directories of earlier attempts, and installs
@@ -71,9 +71,9 @@ internal static class HostPlacement
         return [.. files];
     }
 
-    // Returns the script lines that create the temporary directories. The script first sets shell traps that delete these directories when
-    // it exits, so that none is left behind. One trap handles SIGPIPE: without it, writing to a closed SSH connection would kill the shell
-    // before it deletes the directories.
+    // Returns the shell script lines that create temporary directories for the files being copied to a host. The lines first set shell
+    // traps that delete these directories when the script exits. SIGPIPE is trapped too, because a write to a closed SSH connection would
+    // otherwise kill the shell before it deletes the directories.
     private static IEnumerable<string> MakeStages(StagedChange[] files, string id)
     {
         StagedChange[] stages = [.. files.DistinctBy(f => f.Stage)];

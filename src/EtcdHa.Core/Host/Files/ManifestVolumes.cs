@@ -7,10 +7,11 @@ namespace EtcdHa.Core.Host.Files;
 /// <summary>
 /// Describes the host directories and files that a member's static pod manifest mounts as volumes. All paths are host paths.
 /// </summary>
-/// <param name="Same">The mounted directories that are the topology's data directory, even if the manifest names it by a different
-/// path.</param>
+/// <param name="Same">The mounted paths that point to the same directory as the topology's data directory, possibly under a different
+/// name.</param>
 /// <param name="Empty">The mounted directories that contain no etcd write-ahead log.</param>
-/// <param name="ConfigLines">Selected lines of each mounted file that may be etcd's configuration file, keyed by the file's path.</param>
+/// <param name="ConfigLines">Lines from the mounted files, keyed by file path. They are read because any mounted file could be etcd's
+/// configuration file.</param>
 internal sealed record ManifestVolumes(IReadOnlyList<string> Same, IReadOnlyList<string> Empty, ILookup<string, string> ConfigLines)
 {
     // The shell function that inspects the volumes of etcd's static pod manifest on a host. A shell cannot parse YAML, so the function
@@ -18,7 +19,7 @@ internal sealed record ManifestVolumes(IReadOnlyList<string> Same, IReadOnlyList
     // on the workstation. This design saves an SSH round trip in every status query, because the manifest need not be downloaded first.
     private static string Function => EtcdProcess.FileFunctions + ShellScript.Load("manifest-volumes.sh");
 
-    /// <summary>An instance without any volumes. It is used when the volumes of a host's etcd manifest are unknown.</summary>
+    /// <summary>An empty set of volumes, used when the volumes of a host's etcd manifest are unknown.</summary>
     public static ManifestVolumes None { get; } = Read(new RemoteAnswer("", ""));
 
     public static HostQuery<ManifestVolumes> Query(EtcdTopology topology) => new(

@@ -132,7 +132,8 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     }
 
     // Checks that a private key file on the host matches its certificate, by comparing their public keys. If the staging folder has an
-    // identical copy of the key file, the key's public part is read from that copy. If not, the public part that the host reported is used.
+    // identical copy of the private key file, the public key is derived from that copy. Without such a copy, the check uses the public key
+    // that the host reported.
     private IEnumerable<FileFinding> KeyFindings(string name, PathState found, MemberFilesInspection inspected)
     {
         string certificateName = name[..^".key".Length] + ".crt";

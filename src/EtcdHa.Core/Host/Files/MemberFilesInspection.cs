@@ -28,7 +28,7 @@ internal sealed class MemberFilesInspection(
 
         """;
 
-    /// <summary>The marker for a private key whose public key cannot be derived.</summary>
+    /// <summary>The word that a host prints in place of a public key if openssl cannot read the private key file.</summary>
     internal const string Unreadable = "unreadable";
 
     /// <summary>
@@ -38,11 +38,11 @@ internal sealed class MemberFilesInspection(
     public IReadOnlyList<string> Found => found;
 
     /// <summary>
-    /// Returns a query that inspects a host's certificates directory. The query also lists ~/pki, because the manual copy steps of the
-    /// kubeadm HA etcd guide can leave private keys there. Symbolic links in ~/pki are not followed.
+    /// Returns a query that inspects a host's certificates directory. The query also lists ~/pki, because operators who follow the kubeadm
+    /// HA etcd guide can leave private keys there. Symbolic links in ~/pki are not followed.
     /// </summary>
-    /// <param name="known">The private keys whose public key is already known. If a key file on the host has the same checksum as one of
-    /// these keys, the host does not run openssl for that file.</param>
+    /// <param name="known">The private keys that EtcdHa already knows. If a key file on the host has the checksum of a known key, the host
+    /// does not need to run openssl to derive the public key.</param>
     public static HostQuery<MemberFilesInspection> Query(
         string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)
     {
@@ -58,7 +58,8 @@ internal sealed class MemberFilesInspection(
         }
     }
 
-    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>.</exception>
+    /// <summary>Parses a host's output for the query that inspects the host's certificates and keys.</summary>
+    /// <exception cref="EtcdHostException"><c>HostResponseInvalid</c>: the output is incomplete or malformed.</exception>
     public static MemberFilesInspection Read(RemoteAnswer answer, IReadOnlyList<string> names)
     {
         string[] keyNames = [.. names.Where(StagedFile.IsKeyPath)];

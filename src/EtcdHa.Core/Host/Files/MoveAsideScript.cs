@@ -33,8 +33,9 @@ internal static class MoveAsideScript
         """;
 
     /// <summary>
-    /// The shell command that adds a timestamp to the name of a leftover etcd.yaml.stopped file. This frees the name etcd.yaml.stopped,
-    /// which the current manifest gets when etcd is stopped. The script must define <see cref="Functions"/> before this command.
+    /// The shell command that renames a leftover etcd.yaml.stopped file by appending a timestamp. The old file must make room, because
+    /// EtcdHa stops etcd by moving the current manifest to etcd.yaml.stopped. A script that uses this command must first include
+    /// <see cref="Functions"/>.
     /// </summary>
     public static string ArchiveStoppedManifest { get; }
         = $"aside {PosixShell.Quote(MemberSteps.StoppedManifestPath)} {PosixShell.Quote(MemberSteps.StoppedManifestPath)}.$stamp\n";

@@ -11,7 +11,8 @@ internal static class ImagePuller
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// Returns the digest of an image on a host and the tool that reported it; null if the digest is unknown. Changes nothing.
+    /// Returns the digest of a container image on a host, and the name of the container tool (such as crictl) that reported the digest.
+    /// Returns null if the digest is unknown. Changes nothing on the host.
     /// </summary>
     public static async Task<(string Digest, string Tool)?> DigestAsync(
         HostSession session, string image, KubeletFacts facts, CancellationToken cancellationToken)

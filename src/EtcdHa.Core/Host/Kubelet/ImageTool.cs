@@ -6,11 +6,13 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <summary>
 /// A command-line tool that can pull container images, such as crictl, together with the shell commands that invoke the tool.
 /// </summary>
-/// <param name="Inspect">The command that prints details of <c>$image</c>, including its ID or digest. It prints nothing or fails if the
-/// image is absent.</param>
-/// <param name="Pull">The command that pulls <c>$image</c>. ctr reads the registry's mirrors from the directory <c>$hosts</c>.</param>
-/// <param name="Run">The command prefix that runs a program from <c>$image</c>, without a network and with <c>$folder</c> mounted at
-/// <c>/restore</c>; null if the tool can only run pods.</param>
+/// <param name="Inspect">The shell command that prints details of the image named in <c>$image</c>, including its ID or digest. If the host
+/// lacks the image, the command prints nothing or fails.</param>
+/// <param name="Pull">The shell command that pulls the image named in <c>$image</c>. For ctr, <c>$hosts</c> names the directory that
+/// configures the registry's mirrors.</param>
+/// <param name="Run">The start of a shell command that runs a program in a container of the image <c>$image</c>. The container has no
+/// network, and the host directory <c>$folder</c> is mounted at <c>/restore</c>. Null if the tool can run only pods, not single
+/// containers.</param>
 internal sealed partial record ImageTool(string Name, string Inspect, string Pull, string? Run)
 {
     /// <summary>
@@ -27,12 +29,15 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
     private const string RunByEngine = " run --rm --network none --security-opt label=disable --env ETCDCTL_API=3 --entrypoint ''"
         + " --volume \"$folder:/restore\" \"$image\"";
 
-    /// <summary>The supported tools, in order of preference for a host whose container runtime is unknown.</summary>
+    /// <summary>
+    /// The command-line tools that EtcdHa can use to pull container images. If a host's container runtime is unknown, the tools are tried
+    /// in this order.
+    /// </summary>
     public static IReadOnlyList<string> Names { get; } = ["crictl", "ctr", "podman", "docker"];
 
     /// <summary>
-    /// Chooses one of the installed tools that can pull container images; returns null if none is installed. A tool that uses the same
-    /// image store as the kubelet's container runtime is preferred.
+    /// Chooses the command-line tool with which to pull container images on a host. A tool is preferred if it uses the same image store as
+    /// the kubelet's container runtime. Returns null if the host has no supported tool.
     /// </summary>
     public static ImageTool? Choose(EtcdContainerRuntime? runtime, string? endpoint, IEnumerable<string> present)
     {
@@ -40,10 +45,13 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
         return name is null ? null : Of(name, endpoint);
     }
 
-    /// <summary>Checks whether this tool uses the same image store as a container runtime.</summary>
+    /// <summary>Checks whether this tool pulls container images into the image store that the given container runtime uses.</summary>
     public bool SharesStoreWith(EtcdContainerRuntime runtime) => Preference(runtime).Contains(Name);
 
-    /// <summary>Whether the tool is ctr, which bypasses the CRI and therefore ignores containerd's registry settings.</summary>
+    /// <summary>
+    /// Whether this tool ignores containerd's registry settings when it pulls an image. This is true only for ctr, because ctr bypasses the
+    /// CRI.
+    /// </summary>
     public bool IgnoresRuntimeSettings => Name == "ctr";
 
     /// <summary>
@@ -67,10 +75,15 @@ internal sealed partial record ImageTool(string Name, string Inspect, string Pul
 
         """.ReplaceLineEndings("\n");
 
-    /// <summary>Returns a query for an image's details. The result is empty if the image is absent.</summary>
+    /// <summary>
+    /// Returns a query that reads the details of a container image on a host. The query yields an empty string if the host lacks the image.
+    /// </summary>
     public HostQuery<string> Query(string image) => new(QueryScript(image) + PrintFound, answer => answer.Value("image")?.Trim() ?? "");
 
-    /// <summary>Returns the <c>sha256:…</c> ID or digest in a tool's output; null if there is none.</summary>
+    /// <summary>
+    /// Extracts a container image's <c>sha256:…</c> ID or digest from the output of a tool such as crictl. Returns null if the output
+    /// contains neither.
+    /// </summary>
     public static string? DigestIn(string text) => Digest().Match(text) is { Success: true } digest ? digest.Value : null;
 
     // Returns the command-line tools that use the same image store as a container runtime, in order of preference. podman shares the image

@@ -21,10 +21,10 @@ internal static class KubeletCustomSettings
     public static string QueryScript(KubeletOptions options) => $"set -- {PosixShell.Join(Paths(options))}\n{Script}";
 
     /// <summary>
-    /// Adds a backup to each planned change that would overwrite custom settings in a kubelet file, and returns the resulting changes. Does
-    /// not change the host.
+    /// Finds the planned changes that would overwrite the operator's custom settings in a kubelet file. Returns all planned changes, with
+    /// those changes extended to back up the old file. Does not change the host.
     /// </summary>
-    /// <param name="warnings">Receives warnings that name the lost settings.</param>
+    /// <param name="warnings">Receives warnings that list the custom settings that will no longer apply.</param>
     public static IReadOnlyList<StepChange> Keep(
         IReadOnlyList<StepChange> changes, HostAnswer answer, KubeletOptions options, KubeletSettings settings,
         ICollection<string> warnings)
@@ -43,17 +43,17 @@ internal static class KubeletCustomSettings
                 return change;
             }
 
-            // The kubelet's old systemd drop-in may use the configuration file that the kubeadm HA etcd guide creates. The new drop-in uses
-            // a different configuration file, so warn that the settings in the guide's file will no longer apply.
+            // The kubelet's old systemd drop-in may point to the kubelet configuration file from the kubeadm HA etcd guide. EtcdHa's new
+            // drop-in points to a different file. In that case, warn that the settings in the old configuration file will no longer apply.
             string guidePath = KubeletOptions.GuideConfigPath;
             if (change.Path == options.DropInPath && guidePath != options.ConfigPath && old.Contains(guidePath, StringComparison.Ordinal))
             {
                 WarnIfDropped(guidePath, texts[guidePath], "no systemd drop-in refers to this file any more");
             }
 
-            // Name the backup after the checksum of the file that is replaced. Repeating the command then creates no second backup, and
-            // backups with different content never overwrite each other. systemd ignores the backup, because its name does not end in
-            // .conf.
+            // Include the old file's checksum in the name of its backup. That way, repeating the command creates no duplicate backup, and
+            // backups with different content never overwrite each other. systemd does not load a backup as a drop-in, because the backup's
+            // name does not end in .conf.
             string kept = $"{change.Path}.{answer.State.Paths[change.Path].Sha256[..8]}";
             return WarnIfDropped(change.Path, old, $"the old file is kept as {kept}")
                 ? change with { BackupPath = kept, Reason = $"{change.Reason}; the old file is kept as {kept}" }

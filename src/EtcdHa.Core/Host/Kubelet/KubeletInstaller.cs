@@ -14,8 +14,8 @@ internal sealed record KubeletDecision(KubeletSettings Settings, string? Version
 /// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
 internal static class KubeletInstaller
 {
-    // Placeholder settings for inspecting a host before its kubelet version is known. With these settings, the inspection covers every file
-    // that any kubelet version needs.
+    // Placeholder kubelet settings, used to inspect a host whose kubelet version is not known yet. These settings select the format that
+    // uses the most files, so the inspection covers the files of every kubelet version.
     private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
 
     /// <summary>
@@ -84,9 +84,9 @@ internal static class KubeletInstaller
         };
     }
 
-    /// <summary>Returns a query that inspects a host's kubelet and determines the changes that it needs.</summary>
-    /// <exception cref="EtcdHostException">Thrown when the host's response is parsed, if the kubelet is unusable or does not support
-    /// <paramref name="options"/>.</exception>
+    /// <summary>Returns a query that inspects a host's kubelet and determines which changes the kubelet's configuration needs.</summary>
+    /// <exception cref="EtcdHostException">The kubelet is unusable, or does not support <paramref name="options"/>. The query throws this
+    /// exception later, when it parses the host's response.</exception>
     public static HostQuery<KubeletDecision> Query(MemberTarget target, KubeletOptions options)
     {
         return new(KubeletCustomSettings.QueryScript(options), Decide)

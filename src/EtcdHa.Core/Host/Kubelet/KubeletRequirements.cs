@@ -15,7 +15,8 @@ internal static partial class KubeletRequirements
     public static IEnumerable<(EtcdHostCheckKind Check, EtcdHostException Error)> Unmet(
         MemberTarget target, KubeletOptions options, KubeletFacts facts)
     {
-        // A static pod's name is the name in its manifest followed by the node name.
+        // Check that the host name gives a valid name for the etcd pod. The kubelet names the pod "etcd-" followed by the node name, which
+        // is the host name in lower case.
         string? pod = facts.HostName is { } name ? $"etcd-{name.ToLowerInvariant()}" : null;
         if (pod is not null && (pod.Length > LongestPodName || !PodName().IsMatch(pod)))
         {

@@ -23,8 +23,9 @@ internal static class UnitRestart
 
         """;
 
-    // The script that restarts the kubelet. It also prints which signal to wait for afterwards. An open healthz port is not used as the
-    // only signal if the port was already open before the restart, because another program may own the port.
+    // The script that restarts the kubelet. The script also prints how to detect that the kubelet has started: by its open healthz port
+    // alone, or also by its log. If the port was already open before the restart, the log is always checked too, because another program
+    // may own the port.
     private const string Restart = """
         since=$(date +%s) wait_for=port
         [ "$later" = 1 ] && ! listening || wait_for=start

@@ -25,9 +25,9 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private string? _seen;
 
     /// <summary>
-    /// Remembers the host's change counter, a number that increases whenever EtcdHa changes the host. Before this command changes the host,
-    /// it reads the counter again to detect changes by other commands. Only the first value passed to this method is kept, because the plan
-    /// may be based on the host's state at that time.
+    /// Remembers the value of the host's change counter, which increases whenever EtcdHa changes the host. Before this command changes the
+    /// host, it compares the counter with the remembered value to detect changes by other commands. Later calls do not overwrite the
+    /// remembered value, because the plan may be based on the earliest inspection of the host.
     /// </summary>
     public void RecordChangeCounter(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
@@ -36,18 +36,19 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     public async Task<RemoteOutput> AcquireAsync(CancellationToken cancellationToken)
         => (await RunAsync(new RemoteScript("acquire the lock", HostLockScript.Acquire(run, _isHeld)), cancellationToken)).ThrowIfFailed();
 
+    /// <summary>Runs a script that changes the host, while this command holds the host's lock.</summary>
     /// <param name="stages">The directories in which the script creates temporary files.</param>
-    /// <exception cref="EtcdLockException">HostLocked, HostLockLost, HostChangedConcurrently, HostStepStillRunning: nothing was
-    /// changed.</exception>
+    /// <exception cref="EtcdLockException">The script did not run, and nothing was changed. The error ID is HostLocked, HostLockLost,
+    /// HostChangedConcurrently or HostStepStillRunning.</exception>
     public Task<RemoteOutput> ChangeAsync(RemoteScript script, IEnumerable<string> stages, CancellationToken cancellationToken)
         => RunAsync(script with { Text = HostLockScript.Wrap(run, _isHeld, _seen, script.Step, stages, script.Text) }, cancellationToken);
 
     /// <summary>
-    /// Warns that an earlier command was interrupted on the host, and removes that command's temporary files. Call this method only for a
-    /// host that needs no changes. On a host that does need changes, the same cleanup happens automatically when the host's lock is
-    /// acquired.
+    /// Warns that an earlier EtcdHa command was interrupted on the host, and removes that command's temporary files. Call this method only
+    /// if the current command has nothing to change on the host. A command that changes the host does this cleanup automatically when it
+    /// acquires the host's lock.
     /// </summary>
-    /// <param name="openRun">The run ID of the earlier command that had not finished when the host was inspected.</param>
+    /// <param name="openRun">The ID of the earlier command, which the host's journal showed as unfinished.</param>
     public async Task CleanUpInterruptedRunAsync(string openRun, CancellationToken cancellationToken)
     {
         if (!_isHeld && openRun != run.Identity.RunId)
@@ -58,8 +59,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdLockException)
             {
-                // Another command holds the host's lock. This means that the command that seemed interrupted is in fact still running. No
-                // cleanup is needed, because that command will remove its own temporary files.
+                // An earlier command looked interrupted, but it still holds the host's lock, so it is in fact still running. Skip the
+                // cleanup, because that command will remove its own temporary files.
             }
         }
     }
@@ -125,9 +126,9 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         throw output.Answer.Unreadable();
     }
 
-    // Returns a script's output without the lines from the wrapper that runs before the script. The wrapper acquires the host's lock,
-    // writes the journal, and prints a marker as its last line. Returns null if the marker is missing, which means that the script never
-    // started.
+    // Removes the output of the locking code from the output of a remote script. The locking code runs before the script: it acquires the
+    // host's lock, writes the journal, and finally prints a marker line. Returns null if the marker line is missing, which means that the
+    // script never started.
     private static RemoteOutput? OwnOutput(RemoteOutput output)
     {
         ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.StartMarker + "\n");
@@ -145,8 +146,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         {
             try
             {
-                // Do not cancel the script that renews the host's lock. Stopping a script takes time, and could overlap with the script
-                // that releases the lock.
+                // Let the script that renews the host's lock run to its end, even after a cancellation. A canceled script takes time to
+                // stop, so it could still be running when another script releases the lock.
                 await shell().RunAsync(Script("renew the lock", HostLockScript.Heartbeat(run)), CancellationToken.None);
             }
             catch (EtcdSudoException e)

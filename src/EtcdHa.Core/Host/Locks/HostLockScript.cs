@@ -29,14 +29,14 @@ internal static class HostLockScript
     public const int NoFlock = 94;
 
     /// <summary>
-    /// The marker line that is printed after the host's lock is acquired, just before the script that changes the host starts. All output
-    /// after the marker comes from that script.
+    /// A marker line in the output of a remote script that changes the host. The marker is printed after the host's lock is acquired. It
+    /// separates the output of the locking code from the output of the actual change.
     /// </summary>
     public const string StartMarker = "begun|";
 
     /// <summary>
-    /// The script that is added to every host query. It prints the host's change counter, which increases whenever EtcdHa changes the host.
-    /// If an EtcdHa command has started on the host but not finished, the script also prints the ID of that command's execution.
+    /// The script that is added to every query of a host. It prints the host's change counter, which increases whenever EtcdHa changes the
+    /// host. If the host's journal shows an unfinished EtcdHa command, the script also prints the ID under which that command is recorded.
     /// </summary>
     public const string ChangeCounterQuery = Changes + """
         changes; printf 'changes|%s\n' "$changes"
@@ -61,9 +61,9 @@ internal static class HostLockScript
     // They therefore avoid flock -w, which BusyBox does not support.
     private static string Functions => Changes + ShellScript.Load("lock-functions.sh");
 
-    // The script that acquires the host's lock. If an earlier EtcdHa command was interrupted on the host, this script also deletes the
-    // temporary files that it left behind. The host's journal lists their directories. Deleting the files is safe, because no script of the
-    // interrupted command is still running.
+    // The script that acquires the host's lock. If an earlier EtcdHa command was interrupted on the host, this script also deletes that
+    // command's temporary files. The host's journal lists the directories that contain those files. Deleting the files is safe, because no
+    // script of the interrupted command is still running.
     private static string Begin => ShellScript.Load("lock-acquire.sh");
 
     // The shell code that is appended to every script that changes the host. It writes the script's exit code to the host's journal. If the
@@ -87,20 +87,21 @@ internal static class HostLockScript
         => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{StartMarker}'\n";
 
     /// <summary>
-    /// Adds locking and journaling to a script that changes the host. The returned script runs while it holds the host's lock, and records
-    /// its start and end in the journal.
+    /// Adds locking and journaling to a script that changes the host. The returned script holds the host's lock while it runs, and records
+    /// its start and end in the host's journal.
     /// </summary>
-    /// <param name="isHeld">Whether this command has already acquired the lock. If so, the script fails unless the command still holds
-    /// it.</param>
-    /// <param name="seen">The host's change counter at the time when this command inspected the host; null to skip the check for changes by
-    /// other commands.</param>
+    /// <param name="isHeld">Whether the current EtcdHa command has already acquired the lock. If so, the script fails if the command has
+    /// lost the lock since then.</param>
+    /// <param name="seen">The value of the host's change counter when the current command inspected the host. The counter reveals whether
+    /// another command has changed the host since then. Null skips that check.</param>
     /// <param name="stages">The directories in which a power failure could leave the script's temporary files.</param>
     public static string Wrap(HostRun run, bool isHeld, string? seen, string step, IEnumerable<string> stages, string text)
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
 
-        // The outer shell ignores signals, so that it keeps its file lock (flock) until the script that it wraps has exited. If a signal
-        // ended the outer shell early, another EtcdHa command could lock the host while the wrapped script is still running.
+        // The script that changes the host runs in a subshell. The parent shell ignores signals, so it keeps its file lock (flock) until
+        // the subshell has exited. If a signal could end the parent shell early, another EtcdHa command could lock the host while the
+        // subshell is still changing it.
         return Variables(run, isHeld, seen) + Functions + Begin + $$"""
             count
             { [ -f "$journal" ] || who; {{string.Concat(staged)}}printf 'step|%s|%s\n' "$clock" {{Quote(step)}}; } | write_journal
@@ -125,9 +126,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// Returns a script that releases the host's lock. Before releasing the lock, the script waits until every other script that this
-    /// EtcdHa command started on the host has exited. It also archives the host's journal, unless the last of those scripts was
-    /// interrupted.
+    /// Returns a script that releases the host's lock. The script first waits until the current EtcdHa command's changes on the host have
+    /// ended. The script also archives the host's journal, unless the command's last change was interrupted.
     /// </summary>
     public static string Release(HostRun run) => Variables(run, true, null) + $"failed={(run.HasFailed ? 1 : "")}\n" + Functions + """
         exec 8>>/run/etcdha/step
@@ -143,8 +143,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// The script that forcibly removes the host's lock and prints who held it. If the lock's holder still has a script running on the
-    /// host, this script waits up to ten seconds for that script to exit, and fails if it does not.
+    /// The script that forcibly removes the host's lock and prints who held it. The command that holds the lock may still be changing the
+    /// host. In that case, the script waits up to ten seconds for the change to end, and fails if the change is still running.
     /// </summary>
     public static string Break => Functions + """
         [ -e "$lock" ] || exit 0

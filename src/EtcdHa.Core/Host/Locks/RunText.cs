@@ -54,7 +54,9 @@ internal static class RunText
             + "The current command removes the leftover temporary files and continues the work.";
     }
 
-    /// <summary>Describes a cmdlet execution by its owner, process, command and start time.</summary>
+    /// <summary>
+    /// Describes one execution of a cmdlet for use in a message: who ran it, its process ID, the command, and when it started.
+    /// </summary>
     public static string Describe(EtcdRunJournal run)
         => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";
 

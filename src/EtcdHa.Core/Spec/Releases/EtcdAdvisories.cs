@@ -30,18 +30,21 @@ internal static class EtcdAdvisories
         (new(3, 6, 0), new(3, 6, 5), Defragmentation + "Use 3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
-    // The etcd versions that have no time limit for TLS handshakes, which allows a denial-of-service attack. These versions are kept
-    // separate from the other known etcd defects. kubeadm's default etcd images are affected, so every new topology would otherwise get a
-    // warning.
+    // The etcd versions that have no time limit for TLS handshakes and are therefore open to a denial-of-service attack. This defect is not
+    // in the main list of known etcd defects, because it affects kubeadm's default etcd images. In the main list, it would cause a warning
+    // for every new topology.
     private static readonly (Version From, Version Before)[] WithoutHandshakeLimit =
         [(new(3, 5, 0), new(3, 5, 33)), (new(3, 6, 0), new(3, 6, 14)), (new(3, 7, 0), new(3, 7, 1))];
 
-    /// <summary>Returns the advisories to show when a cluster is created with this etcd version.</summary>
+    /// <summary>
+    /// Returns warnings about the known defects of an etcd version. They are shown when a cluster is created with that version.
+    /// </summary>
     public static IEnumerable<string> Of(Version etcd)
         => All.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} {a.Text}");
 
     /// <summary>
-    /// Returns the advisories for the etcd version of a topology. The list is empty if the image tag contains no version.
+    /// Returns warnings about the known defects of the topology's etcd version. The list is empty if the etcd image tag contains no
+    /// version.
     /// </summary>
     public static IEnumerable<string> Of(EtcdTopology topology)
         => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } etcd ? Of(etcd) : [];

@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Finds flags that are set under both their old and their new name. etcd 3.6 accepts either name, but exits if it gets both (etcd v3.6.8
-/// server/embed/config.go: experimentalFlagMigrationMap, SetFeatureGatesFromExperimentalFlags). This happens when an argument from an older
-/// cluster collides with a kubeadm default that uses the new name.
+/// Finds etcd flags that are set twice: under their old <c>experimental-</c> name and under their new name. etcd 3.6 accepts either name,
+/// but exits if it gets both (etcd v3.6.8 server/embed/config.go: experimentalFlagMigrationMap, SetFeatureGatesFromExperimentalFlags). Both
+/// names are set when an extra argument from an older cluster uses the old name, and kubeadm adds the new name by default.
 /// </summary>
 internal static class EtcdFlagConflicts
 {

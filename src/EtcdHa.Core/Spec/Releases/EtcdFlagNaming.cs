@@ -2,14 +2,14 @@ namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
 /// Renames a topology's extra etcd arguments to the flag names that its etcd version expects. etcd 3.6 replaced each <c>experimental-</c>
-/// flag with either a feature gate or a flag without that prefix. etcd 3.7 no longer accepts the old names. An argument keeps its old name
-/// if the etcd version still accepts that name and the manifest does not also contain the new name.
+/// flag with either a feature gate or a flag without that prefix. etcd 3.7 no longer accepts the old names. An argument is renamed only if
+/// necessary: if the etcd version rejects the old name, or if the manifest also contains the new name.
 /// </summary>
 internal static class EtcdFlagNaming
 {
     /// <summary>
-    /// Returns the topology with its extra arguments renamed for the etcd version of its image. Arguments without an equivalent are
-    /// unchanged.
+    /// Returns the topology with its extra etcd arguments renamed to the flag names that the topology's etcd version expects. An argument
+    /// is left unchanged if that etcd version has no equivalent flag.
     /// </summary>
     public static EtcdTopology Rename(EtcdTopology topology)
     {
@@ -18,9 +18,9 @@ internal static class EtcdFlagNaming
             return topology;
         }
 
-        // Renaming can turn an experimental flag into a feature-gates argument. A member's feature-gates argument overrides the topology's,
-        // and the topology's overrides kubeadm's default. Rename therefore also receives the arguments that would be overridden, and copies
-        // their feature gates into the new argument.
+        // Renaming an experimental etcd flag can produce a new --feature-gates argument. That argument replaces any inherited
+        // --feature-gates argument: a member inherits from the topology, and the topology inherits kubeadm's defaults. To avoid losing the
+        // inherited feature gates, pass the inherited arguments (beside) to Rename, which copies their gates into the new argument.
         EtcdNameValue[] beside = [.. VersionGate.DefaultArguments(topology)];
         EtcdNameValue[] all = Rename(topology.ExtraArgs, etcd, beside);
         beside = [.. all, .. beside.Where(b => all.All(a => a.Name != b.Name))];

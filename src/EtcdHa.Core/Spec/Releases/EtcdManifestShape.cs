@@ -6,7 +6,10 @@ namespace EtcdHa.Core.Spec.Releases;
 /// </summary>
 internal sealed record EtcdManifestShape
 {
-    /// <summary>kubeadm's default metrics port (constants.EtcdMetricsPort). Any other port needs an extra argument.</summary>
+    /// <summary>
+    /// kubeadm's default port for etcd's metrics (constants.EtcdMetricsPort). To use a different port, etcd needs --listen-metrics-urls as
+    /// an extra argument.
+    /// </summary>
     public const int KubeadmMetricsPort = 2381;
 
     public EtcdManifestAnnotation Annotation { get; init; } = EtcdManifestAnnotation.CriticalPod;
@@ -56,8 +59,8 @@ internal sealed record EtcdManifestShape
     public bool NamesProbePort { get; init; }
 
     /// <summary>
-    /// Returns the subset of kubeadm's default etcd arguments that etcd 3.6 renamed. The arguments use the etcd 3.6 flag names if
-    /// <paramref name="usesCurrentFlagNames"/> is true, and the older names otherwise.
+    /// Returns kubeadm's default etcd arguments, but only the arguments whose flags were renamed in etcd 3.6. If
+    /// <paramref name="usesCurrentFlagNames"/> is true, the result has the new flag names. If it is false, the result has the old names.
     /// </summary>
     public IEnumerable<EtcdNameValue> RenamedArguments(bool usesCurrentFlagNames)
     {

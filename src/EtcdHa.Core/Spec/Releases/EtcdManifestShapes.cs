@@ -27,7 +27,8 @@ internal static class EtcdManifestShapes
     public static EtcdManifestShape V1_20_8 { get; } = V1_20 with { RequestsEphemeralStorage = false };
 
     /// <summary>
-    /// The manifest of kubeadm 1.22, which adds the seccomp profile and has no ephemeral storage request (#100234, #102673).
+    /// The etcd manifest format of kubeadm 1.22. This format adds the seccomp profile and has no ephemeral storage request (Kubernetes pull
+    /// requests #100234 and #102673).
     /// </summary>
     public static EtcdManifestShape V1_22 { get; } = V1_20_8 with { SetsSeccompProfile = true };
 
@@ -57,14 +58,18 @@ internal static class EtcdManifestShapes
     public static EtcdManifestShape V1_31 { get; } =
         V1_25_12 with { LivenessPath = "/livez", ReadinessPath = "/readyz", StartupPath = "/readyz" };
 
-    /// <summary>The manifest of kubeadm 1.32.12 (#135850) and 1.33.8 (#135851), which no longer sorts extra arguments (#135400).</summary>
+    /// <summary>
+    /// The etcd manifest format of kubeadm 1.32.12 and 1.33.8. These versions no longer sort the extra etcd arguments (Kubernetes pull
+    /// requests #135400, #135850 and #135851).
+    /// </summary>
     public static EtcdManifestShape V1_32_12 { get; } = V1_31 with { SortsExtraArgs = false };
 
     /// <summary>The manifest of kubeadm 1.34, which names the probe port and omits creationTimestamp (#132776, #132838).</summary>
     public static EtcdManifestShape V1_34 { get; } = V1_31 with { NamesProbePort = true };
 
     /// <summary>
-    /// The manifest of kubeadm 1.34.4 (#135852), 1.35.1 (#135853) and 1.36, which no longer sorts extra arguments (#135400).
+    /// The etcd manifest format of kubeadm 1.34.4, 1.35.1 and 1.36. These versions no longer sort the extra etcd arguments (Kubernetes pull
+    /// requests #135400, #135852 and #135853).
     /// </summary>
     public static EtcdManifestShape V1_34_4 { get; } = V1_34 with { SortsExtraArgs = false };
 }

@@ -18,7 +18,7 @@ internal static class EtcdUpgrade
     /// </summary>
     public const int LastWithV2Store = 5;
 
-    /// <summary>The argument that lets etcd 3.6 start even if the data contains v2 keys.</summary>
+    /// <summary>The etcd flag that lets etcd 3.6 start even if its data contains keys written through the etcd v2 API.</summary>
     public const string V2StoreWaiver = "--v2-deprecation=write-only-skip-check";
 
     /// <summary>The first etcd version whose etcdutl can check the data for keys written through the etcd v2 API.</summary>

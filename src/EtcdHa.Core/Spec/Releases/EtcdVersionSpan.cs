@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Spec.Releases;
 /// <param name="RemovedIn">The etcd version that removed the feature, or null if the feature was not removed.</param>
 internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? RemovedIn)
 {
-    /// <summary>Parses the etcd versions that added and removed a flag or another feature.</summary>
+    /// <summary>Creates the range of etcd versions that support a flag or another feature, from version numbers given as text.</summary>
     /// <param name="since">The etcd versions that added the feature, separated by spaces.</param>
     public static EtcdVersionSpan Of(string since, string? goneIn) =>
         new([.. since.Split(' ').Select(Version.Parse)], goneIn is null ? null : Version.Parse(goneIn));
@@ -17,8 +17,10 @@ internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? Re
         return etcd >= (first ?? Since[^1]) && (RemovedIn is null || etcd < RemovedIn);
     }
 
-    /// <summary>Describes which etcd versions added and removed the feature, for use inside a message, such as <c>etcd added in 3.4.11 and
-    /// removed in 3.7.0</c>.</summary>
+    /// <summary>
+    /// Returns a phrase that says in which versions etcd added and removed a feature, such as
+    /// <c>etcd added in 3.4.11 and removed in 3.7.0</c>. The phrase is meant to be inserted into a message.
+    /// </summary>
     public override string ToString() =>
         $"etcd added in {string.Join(" and ", Since)}{(RemovedIn is null ? "" : $" and removed in {RemovedIn}")}";
 }

@@ -14,10 +14,13 @@ internal static class KubeadmApiVersions
     /// </summary>
     internal const string WithLists = "v1beta4";
 
-    /// <summary>The API versions that this module reads and writes, oldest first.</summary>
+    /// <summary>The kubeadm configuration API versions that EtcdHa reads and writes, oldest first.</summary>
     public static IReadOnlyList<string> All { get; } = ["v1beta1", "v1beta2", "v1beta3", WithLists];
 
-    /// <summary>Returns the topology's API version. The default is the newest version that the matching kubeadm supports.</summary>
+    /// <summary>
+    /// Returns the kubeadm configuration API version that the topology specifies. If the topology specifies none, returns the newest API
+    /// version that kubeadm supports in the topology's Kubernetes version.
+    /// </summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string Of(EtcdTopology topology) => topology.KubeadmApiVersion ?? KubernetesReleases.Of(topology).ApiVersions[^1];
 

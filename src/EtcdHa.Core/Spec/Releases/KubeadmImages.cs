@@ -9,8 +9,8 @@ internal static class KubeadmImages
     public const string OldRepository = "k8s.gcr.io";
 
     /// <summary>
-    /// The first Kubernetes minor version whose CoreDNS image is named coredns/coredns instead of coredns. The new name is used only in
-    /// kubeadm's default image repository.
+    /// The first Kubernetes minor version in which kubeadm names the CoreDNS image <c>coredns/coredns</c> instead of <c>coredns</c>. With a
+    /// custom image repository, kubeadm still uses the name <c>coredns</c>.
     /// </summary>
     private const int CoreDnsInFolderFrom = 21;
 
@@ -20,10 +20,13 @@ internal static class KubeadmImages
     /// </summary>
     private const int EtcdLastFrom = 29;
 
-    /// <summary>Returns all images in kubeadm's order. The etcd image comes from the topology.</summary>
+    /// <summary>
+    /// Returns the container images that <c>kubeadm config images list</c> prints, in the same order. The etcd image is the one that the
+    /// topology specifies.
+    /// </summary>
     /// <param name="imageRepository">The cluster's image repository, or null for kubeadm's default.</param>
-    /// <param name="kubeadm">The version of kubeadm itself, or null to use the topology's Kubernetes version.</param>
-    /// <exception cref="EtcdTopologyException">A version is invalid or unknown.</exception>
+    /// <param name="kubeadm">The version of the kubeadm program, or null to use the topology's Kubernetes version.</param>
+    /// <exception cref="EtcdTopologyException">The Kubernetes or kubeadm version is invalid or unknown.</exception>
     public static ImmutableArray<EtcdImageReference> All(
         EtcdTopology topology, string? imageRepository = null, KubernetesVersion? kubeadm = null)
     {

@@ -24,8 +24,8 @@ internal sealed record KubernetesRelease
     public required ImmutableArray<(int FromPatch, string Tag)> EtcdTags { get; init; }
 
     /// <summary>
-    /// The etcd image tags that kubeadm uses when the cluster's Kubernetes version is one minor version older than kubeadm. Each tag is
-    /// listed with the first kubeadm patch release that uses it.
+    /// The etcd image tags that kubeadm uses for a cluster of the previous Kubernetes minor version, for example when kubeadm 1.34 manages
+    /// a 1.33 cluster. Each tag is listed with the first kubeadm patch release that uses it.
     /// </summary>
     public required ImmutableArray<(int FromPatch, string Tag)> PreviousMinorEtcdTags { get; init; }
 
@@ -62,8 +62,8 @@ internal sealed record KubernetesRelease
     public required bool SupportsEcdsaP384 { get; init; }
 
     /// <summary>
-    /// The variants of the etcd manifest that kubeadm generates in this Kubernetes minor version. Each variant is listed with the first
-    /// kubeadm patch release that generates it.
+    /// The formats of the etcd static pod manifest that kubeadm generates in this Kubernetes minor version. The format can change between
+    /// patch releases, so each format is listed with the first kubeadm patch release that generates it.
     /// </summary>
     internal ImmutableArray<(int FromPatch, EtcdManifestShape Shape)> Shapes { get; init; } = [];
 

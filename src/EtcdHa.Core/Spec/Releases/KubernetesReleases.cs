@@ -70,7 +70,8 @@ internal static class KubernetesReleases
     public static string Known { get; } = string.Join(", ", All);
 
     /// <summary>
-    /// The default Kubernetes version of a topology: the newest version for which EtcdHa's output was compared with a real kubeadm.
+    /// The Kubernetes version that a topology uses by default. It is the newest version for which the files that EtcdHa generates were
+    /// compared with the files of a real kubeadm.
     /// </summary>
     public static string NewestVersion { get; } = All.Last(release => release.IsCompared).Newest.ToString();
 
@@ -90,9 +91,9 @@ internal static class KubernetesReleases
         => Find(KubernetesVersion.Parse(topology.KubernetesVersion), topology.ImageTag);
 
     /// <summary>
-    /// Returns the etcd image tag that a given kubeadm release chooses for a given Kubernetes version. kubeadm has one tag per Kubernetes
-    /// minor version (constants.SupportedEtcdVersion). If the Kubernetes version is newer than the kubeadm release, returns the tag for the
-    /// kubeadm release's own minor version.
+    /// Returns the etcd image tag that a given kubeadm version would use for a given Kubernetes version. kubeadm has a table with one etcd
+    /// tag per Kubernetes minor version (constants.SupportedEtcdVersion). If the Kubernetes version is newer than kubeadm, the table entry
+    /// for kubeadm's own version is used.
     /// </summary>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>.</exception>
     internal static string EtcdTag(KubernetesVersion kubernetes, KubernetesVersion kubeadm)
@@ -101,7 +102,10 @@ internal static class KubernetesReleases
         return (kubernetes.Minor < kubeadm.Minor ? release.PreviousMinorEtcdTags : release.EtcdTags).At(kubeadm.Patch);
     }
 
-    /// <summary>Returns the newest patch release of an etcd minor version that any kubeadm installs, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the newest etcd 3.<paramref name="minor"/>.x version that a known kubeadm release installs; null if no kubeadm release
+    /// installs that etcd minor version.
+    /// </summary>
     public static Version? NewestEtcd(int minor)
         => All.SelectMany(r => r.EtcdTags).Select(tag => EtcdImage.VersionOf(tag.Tag)).Where(v => v?.Minor == minor).Max();
 
@@ -131,9 +135,9 @@ internal static class KubernetesReleases
                 _ => [.. etcdTags],
             },
 
-            // The oldest external etcd version that kubeadm accepts, by Kubernetes minor version and patch release. Source of the etcd
-            // versions: recorded output of the kubeadm releases on conda-forge. Source of the patch release numbers: etcd_min_versions in
-            // kubesphere/kubekey.
+            // The oldest external etcd version that kubeadm accepts, for each Kubernetes minor version. Each pair holds a Kubernetes patch
+            // number and the oldest accepted etcd version from that patch on. The etcd versions come from running the kubeadm releases on
+            // conda-forge. The patch numbers come from etcd_min_versions in kubesphere/kubekey.
             MinimumExternalEtcd = minor switch
             {
                 <= 27 => [(0, new(3, 2, 18))],

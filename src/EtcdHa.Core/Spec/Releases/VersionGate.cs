@@ -14,8 +14,8 @@ internal static class VersionGate
     private static readonly EtcdVersionSpan TwoNames = EtcdVersionSpan.Of("3.6.0", "3.7.0");
 
     /// <summary>
-    /// The features that the kubelet's probes in a manifest can require from the etcd image, each with the etcd versions that have the
-    /// feature.
+    /// The requirements that a manifest's kubelet probes can place on the etcd image, such as a /readyz endpoint. Each entry lists the etcd
+    /// versions that meet the requirement.
     /// </summary>
     private static readonly (Func<EtcdManifestShape, bool> IsUsedBy, EtcdVersionSpan Versions, string Reason)[] Probes =
     [
@@ -25,12 +25,15 @@ internal static class VersionGate
             "the manifest's probes use /livez and /readyz"),
 
         // Old kubeadm versions (before kubernetes/kubernetes#81385) write a liveness probe that runs a shell command; see EtcdProbe in
-        // kubeadm's util/staticpod. That probe fails with the etcd 3.6 images of Kubernetes, which contain no shell.
+        // kubeadm's util/staticpod. That probe fails with etcd 3.6, because the etcd 3.6 images that Kubernetes publishes contain no shell.
         (shape => !shape.ListensForMetrics, EtcdVersionSpan.Of("3.2.0", "3.6.0"),
             "the manifest's liveness probe runs a shell command, so the etcd image must contain a shell"),
     ];
 
-    /// <summary>Checks that a normalized topology's etcd image supports the manifest's flags and probes.</summary>
+    /// <summary>
+    /// Checks that the topology's etcd image supports the flags and probes in the static pod manifest. The topology must already be
+    /// normalized.
+    /// </summary>
     /// <exception cref="EtcdTopologyException"><c>ImageTagIncompatible</c>, <c>ExtraArgUnsupported</c> or
     /// <c>ExtraArgAliasConflict</c>.</exception>
     public static void Check(EtcdTopology topology, List<string> warnings)
@@ -65,14 +68,14 @@ internal static class VersionGate
         }
     }
 
-    /// <summary>Returns the manifest's flags that only some etcd versions support.</summary>
+    /// <summary>Returns the names of the flags in kubeadm's etcd manifest that are not supported by every etcd version.</summary>
     public static IEnumerable<string> FlagsOf(EtcdTopology topology)
     {
         IEnumerable<string> renamed = DefaultArguments(topology).Select(a => a.Name);
         return ShapeOf(topology).ListensForMetrics ? renamed.Prepend(EtcdFlags.ListenMetricsUrls) : renamed;
     }
 
-    /// <summary>Returns the etcd arguments that kubeadm sets by default and that etcd 3.6 renamed.</summary>
+    /// <summary>Returns those of kubeadm's default etcd arguments whose flags were renamed in etcd 3.6.</summary>
     public static IEnumerable<EtcdNameValue> DefaultArguments(EtcdTopology topology) =>
         ShapeOf(topology).RenamedArguments(EtcdImage.UsesCurrentFlagNames(KubernetesReleases.Of(topology), EtcdImage.TagOf(topology)));
 

@@ -12,7 +12,10 @@ internal static partial class ArgumentRules
     private const string AddressAndPorts = "Set the member's Address, ClientPort and PeerPort instead.";
     private const string Certificates = "Set CertificatesDirectory instead. The files in that directory must have kubeadm's file names.";
 
-    /// <summary>The flags that cannot be extra arguments, each with the reason or the setting to use instead.</summary>
+    /// <summary>
+    /// The etcd flags that users may not set as extra arguments. Each flag maps to a message that explains why, or that names the topology
+    /// setting to use instead.
+    /// </summary>
     private static readonly Dictionary<string, string> Owned = new(StringComparer.Ordinal)
     {
         ["name"] = "Set the member's Name.",
@@ -42,8 +45,8 @@ internal static partial class ArgumentRules
     public static bool IsOwned(string flag) => Owned.ContainsKey(flag);
 
     /// <summary>
-    /// Validates the cluster-wide extra arguments and environment variables. For each member with its own arguments or variables, also
-    /// validates the combined settings.
+    /// Validates the extra etcd arguments and environment variables that the topology sets for all members. If a member also has its own
+    /// arguments or variables, they are validated together with the topology's.
     /// </summary>
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
@@ -67,7 +70,8 @@ internal static partial class ArgumentRules
     }
 
     /// <summary>
-    /// Validates a member's own extra arguments and environment variables, as far as that is possible without the topology.
+    /// Validates the extra etcd arguments and environment variables that are set on a single member. Checks that need the topology are
+    /// skipped.
     /// </summary>
     public static void Check(EtcdMember member) => OfMember(member, () =>
     {
@@ -97,7 +101,8 @@ internal static partial class ArgumentRules
             CheckPath(argument, topology);
         }
 
-        // Check each ETCD_* variable like the flag that it stands for.
+        // Convert each ETCD_* environment variable to the equivalent etcd flag, so that the variable is validated by the same rules as the
+        // flag.
         EtcdTopology flags = topology with
         {
             ExtraArgs =
@@ -223,8 +228,8 @@ internal static partial class ArgumentRules
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]*\z", RegexOptions.CultureInvariant)]
     private static partial Regex FlagName();
 
-    // Matches the fieldRef paths that Kubernetes accepts (pkg/apis/core/validation): validEnvDownwardAPIFieldPathExpressions, and a label
-    // or annotation by key.
+    // Matches the paths that Kubernetes accepts in the fieldRef of an environment variable (pkg/apis/core/validation). These are the pod
+    // fields listed in validEnvDownwardAPIFieldPathExpressions, and references to one label or annotation, such as metadata.labels['app'].
     [GeneratedRegex(
         @"\A(metadata\.(name|namespace|uid|(labels|annotations)\['[^'\r\n]+'\])|spec\.(nodeName|serviceAccountName)"
             + @"|status\.(hostIP|hostIPs|podIP|podIPs))\z",

@@ -4,7 +4,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Warns about extra argument values that kubeadm and the topology accept, but that etcd rejects or interprets unexpectedly.
+/// Checks the values of the extra etcd arguments in a topology. Warns about values that kubeadm accepts, but that etcd rejects or
+/// interprets unexpectedly.
 /// </summary>
 internal static class ArgumentValues
 {
@@ -12,8 +13,8 @@ internal static class ArgumentValues
     private const string Election = "election-timeout";
 
     /// <summary>
-    /// Maps etcd's integer flags to their smallest sensible positive value. Other values are not too small: 0 selects etcd's default, and a
-    /// negative quota-backend-bytes disables the quota.
+    /// The smallest sensible positive value of each integer flag of etcd. Zero and negative values do not count as too small, because they
+    /// have special meanings: 0 selects etcd's default, and a negative quota-backend-bytes disables the quota.
     /// </summary>
     private static readonly Dictionary<string, long> Numbers = new(StringComparer.Ordinal)
     {

@@ -2,17 +2,20 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>The IDs that a member reported, in lower-case hex. They are null if the member did not respond.</summary>
+/// <summary>
+/// The cluster ID and member ID that a member reported, in lower-case hex. Both IDs are null if the member did not respond.
+/// </summary>
 internal sealed record RunningIds(EtcdMember Member, string? ClusterId, string? MemberId);
 
 /// <summary>
-/// Explains why a running cluster's ID differs from the ID that the topology expects. A cluster keeps its ID when members are added or
-/// removed. Member IDs are not compared, because the ID of a member that was added later cannot be computed from the topology.
+/// Explains why a running cluster's ID differs from the cluster ID that the topology expects. Only cluster IDs are compared, because a
+/// cluster keeps its ID when members are added or removed. Member IDs are not compared, because the topology cannot predict the ID of a
+/// member that joined after the cluster was bootstrapped.
 /// </summary>
 internal static class BootstrapIds
 {
-    // IsBootstrappedBy tries every subset of the topology's members to find those that bootstrapped the cluster. There are 2^n subsets of n
-    // members, so the search runs only for a topology with at most this many members. etcd recommends at most 7 members.
+    // The maximum number of members for which IsBootstrappedBy searches for the members that originally bootstrapped the cluster. The
+    // search tries all 2^n subsets of the topology's n members, so it needs a limit. etcd recommends at most 7 members.
     private const int MaxBootstrapMembers = 12;
 
     /// <summary>Explains, for each member, why the cluster ID that the member reports is not the ID that the topology expects.</summary>
@@ -66,9 +69,9 @@ internal static class BootstrapIds
     private static string UnexpectedClusterMessage(
         EtcdTopology topology, RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
-        // Do not warn about an unexpected cluster ID if a member's ID was derived from the topology's unique initial-cluster-token. Such a
-        // member ID proves that the cluster was bootstrapped from this topology. In that case, the cluster ID is unexpected only because
-        // some of the original members have since been removed.
+        // Skip the warning about an unexpected cluster ID if any member has the member ID that etcd computes from the topology's unique
+        // initial-cluster-token. Such a member ID proves that this is the right cluster. The cluster ID then differs from the expected ID
+        // only because some of the original members have since been removed from the topology.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
         {
             return "";

@@ -21,7 +21,8 @@ internal static class ControlPlaneRules
     }
 
     /// <summary>
-    /// Returns the topology with additional control plane hosts. A host that is already listed gets the new SSH settings.
+    /// Returns a copy of the topology with the given control plane hosts added. If the topology already lists one of these hosts, the given
+    /// SSH settings replace that host's old settings.
     /// </summary>
     public static EtcdTopology WithControlPlaneHosts(this EtcdTopology topology, IEnumerable<EtcdSshTarget> hosts) => topology with
     {

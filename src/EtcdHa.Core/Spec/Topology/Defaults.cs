@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Converts a setting that has its default value to null, so that the setting is omitted when a file is written.</summary>
+/// <summary>Helpers that return null if a setting equals its default value. Null settings are left out when a file is written.</summary>
 internal static class Defaults
 {
     public static string? Unless(this string value, string defaultValue) => value == defaultValue ? null : value;

@@ -15,8 +15,8 @@ internal static class EnvironmentFields
     private static readonly string[] FieldReference = ["apiVersion", "fieldPath"];
 
     /// <summary>
-    /// Reads one environment variable from YAML. The value may be omitted, as in the Kubernetes API, only if
-    /// <paramref name="valueIsOptional"/> is true.
+    /// Reads one environment variable from YAML. If <paramref name="valueIsOptional"/> is true, a missing <c>value</c> field means an empty
+    /// string, as in the Kubernetes API. If it is false, a missing <c>value</c> field is an error.
     /// </summary>
     public static EtcdEnvironmentVariable Read(YamlMapReader map, bool valueIsOptional)
     {

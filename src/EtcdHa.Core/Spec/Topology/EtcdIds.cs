@@ -55,7 +55,10 @@ internal static class EtcdIds
         return FirstEightBytesOfHash(bytes);
     }
 
-    /// <summary>Returns the topology's recorded cluster ID, or the ID that the cluster gets when its members bootstrap it.</summary>
+    /// <summary>
+    /// Returns the cluster ID that is recorded in the topology. If none is recorded, computes the ID that etcd will assign when the
+    /// topology's members form a new cluster.
+    /// </summary>
     public static ulong ClusterId(EtcdTopology topology) => topology.ClusterId is { } id
         ? ulong.Parse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
         : ClusterId(topology.Members.Select(m => MemberId(topology, m)));
@@ -63,7 +66,7 @@ internal static class EtcdIds
     /// <summary>Formats an ID as etcdctl does: lower-case hex without padding.</summary>
     public static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 
-    /// <summary>Checks whether the text is an ID in etcdctl's format.</summary>
+    /// <summary>Checks whether the text is a member ID or cluster ID as etcdctl prints it: lower-case hex without leading zeros.</summary>
     public static bool IsHex(string id)
         => ulong.TryParse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong value) && Hex(value) == id;
 

@@ -7,10 +7,10 @@ internal static class EtcdQuota
 {
     public const string Flag = "quota-backend-bytes";
 
-    /// <summary>etcd's default quota (server/storage/quota.go, DefaultQuotaBytes).</summary>
+    /// <summary>etcd's default limit for the database size, in bytes (etcd source: server/storage/quota.go, DefaultQuotaBytes).</summary>
     public const long Default = 2L << 30;
 
-    /// <summary>Returns a member's quota in bytes.</summary>
+    /// <summary>Returns the maximum size of a member's database (quota-backend-bytes), in bytes.</summary>
     public static long Of(EtcdTopology topology, EtcdMember member)
         => long.TryParse(member.ExtraValue(topology, Flag), NumberStyles.None, CultureInfo.InvariantCulture, out long quota) && quota > 0
             ? quota : Default;

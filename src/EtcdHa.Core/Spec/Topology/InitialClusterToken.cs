@@ -6,8 +6,9 @@ namespace EtcdHa.Core.Spec.Topology;
 /// data directory can then join the new cluster.
 /// </summary>
 /// <remarks>
-/// This was tested by rebuilding a three-member cluster in which one host kept its old data. With the default token, 6 of 12 rebuilds
-/// formed no cluster, and at least 3 served the old data. With a unique token, all 8 rebuilds rejected the member with the old data.
+/// In an experiment, a three-member cluster was rebuilt repeatedly while one host kept its old data. With the default token, 6 of 12
+/// attempts failed to form a cluster, and at least 3 attempts produced a cluster that served the old data. With a unique token, the new
+/// cluster rejected the member with the old data in all 8 attempts.
 /// </remarks>
 internal static class InitialClusterToken
 {

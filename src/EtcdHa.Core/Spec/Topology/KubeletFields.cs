@@ -11,7 +11,8 @@ internal static partial class KubeletFields
     public static readonly string[] Names =
         ["dropInPath", "configPath", "generation", "cgroupDriver", "containerRuntimeEndpoint", "settings"];
 
-    // Users may not set these KubeletConfiguration fields, because EtcdHa checks the kubelet through its default health endpoint.
+    // The KubeletConfiguration fields that move the kubelet's health endpoint. Users may not set them, because EtcdHa checks the kubelet's
+    // health at the default address and port.
     private static readonly string[] HealthFields = ["healthzBindAddress", "healthzPort"];
 
     public static EtcdKubeletOptions Read(YamlMapReader parent) => parent.Map("kubelet", "kubelet", Names) is not { } map ? new() : new()
@@ -43,6 +44,7 @@ internal static partial class KubeletFields
         }
     }
 
+    /// <summary>Validates the kubelet options of a topology or a member, and throws if an option is invalid.</summary>
     /// <exception cref="EtcdTopologyException"><c>KubeletOptionInvalid</c>.</exception>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static void Check(EtcdKubeletOptions kubelet)
@@ -109,7 +111,8 @@ internal static partial class KubeletFields
         }
     }
 
-    /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>.</exception>
+    /// <summary>Parses the user's KubeletConfiguration fields from JSON text. Null is treated as an empty JSON object.</summary>
+    /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>: the text is not a JSON object.</exception>
     public static JsonObject Parse(string? settings)
     {
         try

@@ -2,12 +2,14 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>Validates the additional URLs on which a member listens because of the user's extra etcd arguments.</summary>
+/// <summary>Validates the listen URLs that the user specified in extra etcd arguments, such as <c>listen-metrics-urls</c>.</summary>
 internal static class ListenerRules
 {
-    /// <summary>Validates the listen URLs in etcd's extra arguments, and checks them for conflicts with each member's ports.</summary>
-    /// <param name="topology">The topology, with the extra arguments that apply to <paramref name="members"/>.</param>
-    /// <param name="members">The members that use these extra arguments.</param>
+    /// <summary>
+    /// Validates the listen URLs in the extra etcd arguments, and checks that they do not conflict with a member's ports.
+    /// </summary>
+    /// <param name="topology">The topology whose extra etcd arguments are checked.</param>
+    /// <param name="members">The members that run with those arguments.</param>
     public static void Check(EtcdTopology topology, IReadOnlyList<EtcdMember> members, List<string> warnings)
     {
         warnings.AddRange(MemberListener.GivenUrls(topology).Where(g => MemberListener.Of(g.Flag, g.Url) is null).Select(
@@ -34,8 +36,8 @@ internal static class ListenerRules
         }
     }
 
-    // Returns whether the MetricsPort setting of the member or of the topology differs from kubeadm's default metrics port. If the member
-    // has its own listen-metrics-urls argument, only the member's MetricsPort is considered.
+    // Returns whether a MetricsPort setting moves the member's metrics away from kubeadm's default port. The setting can be on the member
+    // or on the topology. The topology's setting is ignored if the member has its own listen-metrics-urls argument.
     private static bool MovesMetrics(EtcdMember member, EtcdTopology topology)
     {
         bool hasOwn = member.ExtraArgs.Any(a => a.Name == EtcdFlags.ListenMetricsUrls);

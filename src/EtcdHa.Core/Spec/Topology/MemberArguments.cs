@@ -10,8 +10,8 @@ namespace EtcdHa.Core.Spec.Topology;
 internal static class MemberArguments
 {
     /// <summary>
-    /// The name of the etcd flag that sets the cluster token. A unique token distinguishes a cluster from earlier clusters that used the
-    /// same addresses.
+    /// The name of etcd's <c>initial-cluster-token</c> flag. A unique value for this flag distinguishes a cluster from earlier clusters
+    /// that used the same IP addresses.
     /// </summary>
     public const string InitialClusterToken = "initial-cluster-token";
 

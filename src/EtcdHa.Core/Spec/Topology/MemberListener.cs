@@ -2,8 +2,8 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>An address and port a member listens on.</summary>
-/// <param name="Use"><c>client</c>, <c>peer</c>, <c>metrics</c> or <c>HTTP</c>.</param>
+/// <summary>An IP address and port on which an etcd member listens.</summary>
+/// <param name="Use">The kind of traffic that the listener serves: <c>client</c>, <c>peer</c>, <c>metrics</c> or <c>HTTP</c>.</param>
 /// <param name="Flag">The etcd flag that configures the listener.</param>
 /// <param name="Host">An IP address in canonical form.</param>
 internal sealed record MemberListener(string Use, string Flag, string Host, int Port)

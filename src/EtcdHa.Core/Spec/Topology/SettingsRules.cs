@@ -8,7 +8,10 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Validates the cluster-wide settings: versions, image, paths, certificates and SSH.</summary>
 internal static partial class SettingsRules
 {
-    /// <summary>Normalizes the version (leading v) and the paths (no trailing slash). Throws if any of them is invalid.</summary>
+    /// <summary>
+    /// Normalizes a topology: the Kubernetes version gets a leading <c>v</c>, and directory paths lose any trailing slash. Throws if the
+    /// version or a path is invalid.
+    /// </summary>
     public static EtcdTopology Canonical(EtcdTopology topology) => topology with
     {
         KubernetesVersion = KubernetesVersion.Parse(topology.KubernetesVersion).ToString(),
@@ -91,8 +94,9 @@ internal static partial class SettingsRules
 
     private static void CheckPaths(EtcdTopology topology)
     {
-        // None of these three directories may be inside another. The etcd pod mounts the etcd subfolder of the certificates directory as
-        // its own volume, and the kubelet tries to run every file in the manifest directory.
+        // None of the three directories below may be inside another, for two reasons. The etcd pod mounts the etcd subfolder of the
+        // certificates directory as a separate volume from the data directory. The kubelet treats every file in the manifest directory as a
+        // pod manifest.
         (string What, string Path)[] directories =
         [
             ("data directory", topology.DataDirectory),

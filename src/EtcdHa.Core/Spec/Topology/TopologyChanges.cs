@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Applies the result of a command to the topology in the user's file. Each method copies only the fields that the command is responsible
-/// for.
+/// Updates the topology in the user's topology file after a command has changed the cluster. Each method handles one kind of command, and
+/// updates only the topology fields that this kind of command changes.
 /// </summary>
 internal static class TopologyChanges
 {
@@ -23,7 +23,8 @@ internal static class TopologyChanges
             ClusterId = desired.ClusterId ?? file.ClusterId,
             CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
 
-            // If the topology file has no initial-cluster-token, do not add one. The generated token is stored in the staging folder.
+            // If the user's topology file leaves the initial-cluster-token to be generated, do not write the token to that file. A
+            // generated token is stored in the staging folder instead.
             InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
             Members = !desired.Members.Any(m => m.Name == changed.Name) ? [.. file.Members.Where(m => m.Name != changed.Name)]
                 : now is null ? [.. file.Members, changed]

@@ -30,7 +30,8 @@ internal static class TopologyFileFields
     ];
 
     /// <summary>
-    /// The fields that a member's <c>ssh</c> value or a <c>jumpHost</c> item can have when it is written as a YAML mapping.
+    /// The fields that an SSH target can have in the topology file. An SSH target is the value of a member's <c>ssh</c> field, or an item
+    /// of a <c>jumpHost</c> list.
     /// </summary>
     public static readonly string[] SshTarget = ["host", .. Ssh, "hostKeyFingerprint", "configFile"];
 }

@@ -8,8 +8,9 @@ namespace EtcdHa.Core.Spec.Topology;
 internal sealed record ValidatedTopology(EtcdTopology Topology, IReadOnlyList<string> Warnings);
 
 /// <summary>
-/// Validates a topology, so that kubeadm accepts its configuration, etcd starts with its manifest and the members can reach each other. It
-/// also rejects settings that kubeadm accepts but that fail later, such as expired certificates or paths outside the pod's volumes.
+/// Validates a topology. A valid topology yields a configuration that kubeadm accepts, a manifest with which etcd starts, and members that
+/// can reach each other. The rules are stricter than kubeadm's: they also reject settings that would fail later, such as expired
+/// certificates or paths outside the pod's volumes.
 /// </summary>
 internal static partial class TopologyRules
 {
@@ -48,8 +49,10 @@ internal static partial class TopologyRules
         return new(canonical, warnings);
     }
 
-    /// <summary>Validates a member without its topology, and normalizes its addresses.</summary>
-    /// <exception cref="EtcdTopologyException">The member violates a rule. The error's subject is the member's name.</exception>
+    /// <summary>
+    /// Validates the settings of a single member that do not depend on a topology, and normalizes the member's addresses.
+    /// </summary>
+    /// <exception cref="EtcdTopologyException">A setting is invalid. The exception's Subject property is the member's name.</exception>
     public static EtcdMember ValidateMember(EtcdMember member)
     {
         KubeletFields.Check(member.Kubelet);
@@ -66,7 +69,7 @@ internal static partial class TopologyRules
 
     private static void CheckToken(EtcdTopology topology, List<string> warnings)
     {
-        // Warn if the topology has no initial-cluster-token, unless a token will be generated later (IsTokenGenerated).
+        // Warn if the topology has no initial-cluster-token. No warning is needed if EtcdHa will generate the token later.
         if (topology.InitialClusterToken is null)
         {
             if (!topology.IsTokenGenerated)

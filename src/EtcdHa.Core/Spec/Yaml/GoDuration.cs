@@ -21,7 +21,8 @@ internal static partial class GoDuration
             return "0s";
         }
 
-        // Take the absolute value as a decimal, because the absolute value of TimeSpan.MinValue does not fit in a 64-bit integer.
+        // Convert the tick count to the decimal type before calling Math.Abs. With a 64-bit integer, Math.Abs would overflow for
+        // TimeSpan.MinValue.
         decimal ticks = Math.Abs((decimal)value.Ticks);
         decimal hours = decimal.Floor(ticks / TimeSpan.TicksPerHour);
         decimal minutes = decimal.Floor(ticks % TimeSpan.TicksPerHour / TimeSpan.TicksPerMinute);
@@ -70,11 +71,11 @@ internal static partial class GoDuration
         return true;
     }
 
-    // The absolute value of the most negative Go duration, in nanoseconds. Go stores a duration in an int64, which ranges from -2^63 to
-    // 2^63 - 1.
+    // The limit for the absolute value of a Go duration: 2^63 nanoseconds. Go stores a duration in an int64, whose minimum is -2^63.
     private static UInt128 MinMagnitude => (UInt128)1 << 63;
 
-    // Converts a decimal number of time units to nanoseconds. Returns null if the result is too large for a Go duration.
+    // Converts one component of a duration, such as the 1.5 in "1.5h", to nanoseconds. The parameter "unit" is the length of the
+    // component's unit in nanoseconds. Returns null if the result is too large for a Go duration.
     private static UInt128? Nanoseconds(string number, ulong unit)
     {
         string[] parts = number.Split('.');
@@ -117,7 +118,8 @@ internal static partial class GoDuration
         _ => 3_600_000_000_000,
     };
 
-    // Microseconds can be written with the micro sign (U+00B5) or the Greek letter mu (U+03BC).
+    // Matches a duration in Go's syntax, such as 1h30m. The unit for microseconds can be written as "us", or with the micro sign (U+00B5)
+    // or the Greek letter mu (U+03BC) in place of the "u".
     [GeneratedRegex(
         @"\A[-+]?(0|((?<number>[0-9]+(\.[0-9]*)?|\.[0-9]+)(?<unit>ns|us|\u00B5s|\u03BCs|ms|s|m|h))+)\z",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]

@@ -48,7 +48,8 @@ internal sealed partial class YamlEditor
     private static YamlTreeException Uneditable(YamlTree node)
         => new("the YAML formatting at this position cannot be edited automatically", node.Line, node.Column, null);
 
-    // Tries to edit a YAML node in place. Returns false, without recording an edit, if the whole node must be replaced instead.
+    // Tries to give a YAML node its desired content by editing only parts of the node's text. Returns false and changes nothing if the text
+    // of the whole node must be replaced.
     private bool TryEdit(YamlTree node, YamlTree? before, YamlTree after, bool inFlow)
     {
         if (before is not null && AreEqual(before, after))

@@ -5,7 +5,8 @@ using System.Text.Json.Nodes;
 namespace EtcdHa.Core.Spec.Yaml;
 
 /// <summary>
-/// Reads typed fields from a mapping with known field names. The constructor rejects unknown and duplicate fields before any value is read.
+/// Reads the fields of a YAML mapping as typed values. The caller lists the allowed field names. The constructor throws if the mapping has
+/// an unknown or duplicate field.
 /// </summary>
 internal sealed class YamlMapReader
 {
@@ -15,8 +16,8 @@ internal sealed class YamlMapReader
     private readonly Dictionary<string, YamlTree> _fields = new(StringComparer.Ordinal);
 
     /// <summary>Creates a reader for a YAML mapping.</summary>
-    /// <param name="goYaml">Whether to read values as kubeadm does. If true, a field without a value counts as absent, and YAML 1.1
-    /// Booleans and numbers (<c>yes</c>, <c>0x10</c>) are not accepted as strings.</param>
+    /// <param name="goYaml">Whether to read values as kubeadm's YAML parser does. If true, a field without a value counts as absent. Also,
+    /// a string field then rejects text that YAML 1.1 reads as a Boolean or a number, such as <c>yes</c> or <c>0x10</c>.</param>
     public YamlMapReader(string fileName, string what, YamlTree node, IReadOnlyList<string> known, bool goYaml = false)
     {
         (_fileName, _what, _goYaml, Node) = (fileName, what, goYaml, node);
@@ -61,7 +62,7 @@ internal sealed class YamlMapReader
 
     public string RequiredText(string name) => Text(name) ?? throw Error(Node, EtcdError.TopologyFileFieldMissing, _what, name);
 
-    /// <summary>Reads a string, number or Boolean as its literal text.</summary>
+    /// <summary>Returns the text of a required YAML value. The value may be a string, a number or a Boolean.</summary>
     public string RequiredLiteral(string name)
         => Literal(Find(name) ?? throw Error(Node, EtcdError.TopologyFileFieldMissing, _what, name), FieldName(name));
 
@@ -124,7 +125,10 @@ internal sealed class YamlMapReader
         YamlTree node => throw WrongType(node, FieldName(name), "a list"),
     };
 
-    /// <summary>Reads a mapping with arbitrary keys and string values, in file order.</summary>
+    /// <summary>
+    /// Reads a field that contains a YAML mapping with arbitrary keys and string values. Returns the key-value pairs in the order in which
+    /// they appear in the file.
+    /// </summary>
     public IReadOnlyList<(string Name, string Value)> Pairs(string name, string what)
     {
         YamlTree? node = Find(name);
@@ -143,7 +147,9 @@ internal sealed class YamlMapReader
         return new(map._fields.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => KeyValuePair.Create(f.Key, map.JsonOf(f.Value))));
     }
 
-    /// <summary>Reads a list of mappings. The result is empty if the field is absent.</summary>
+    /// <summary>
+    /// Returns one reader for each item of a YAML list whose items are mappings. Returns no readers if the list is absent.
+    /// </summary>
     public IEnumerable<YamlMapReader> Maps(string name, string what, IReadOnlyList<string> known) =>
         (Items(name) ?? []).Select(node => Map(node, what, known));
 

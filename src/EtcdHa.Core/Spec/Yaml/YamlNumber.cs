@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Spec.Yaml;
 
 /// <summary>
-/// Recognizes numbers as go-yaml v2's <c>resolve</c> does: a number is any text that Go's <c>strconv</c> parses without an error. An
-/// integer that exceeds 64 bits, or a float that overflows, is a string.
+/// Decides whether a YAML scalar is a number, in the same way as the <c>resolve</c> function of the go-yaml v2 library. A scalar is a
+/// number if Go's <c>strconv</c> package can parse it. An integer that exceeds 64 bits, or a float that overflows, counts as a string.
 /// </summary>
 internal static partial class YamlNumber
 {

@@ -4,7 +4,10 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Yaml;
 
-/// <summary>Formats scalars in the style of hand-written files: on one line, plain if that is safe, and otherwise double-quoted.</summary>
+/// <summary>
+/// Formats YAML scalars as a person would write them. Each scalar is on one line, and is put in double quotes only if it would be unsafe
+/// without quotes.
+/// </summary>
 internal static partial class YamlText
 {
     /// <summary>

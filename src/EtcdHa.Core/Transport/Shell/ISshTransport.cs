@@ -10,8 +10,8 @@ internal interface ISshTransport : IAsyncDisposable
     bool IsOpen => true;
 
     /// <summary>
-    /// Whether a remote command may keep running between requests and wait for more input. Such a command occupies an SSH session, so the
-    /// value is false if the host allows too few sessions.
+    /// Whether this connection can run a long-lived remote command that answers many requests over standard input and output. Such a
+    /// command permanently occupies one SSH session, so the value is false if the host's sshd allows too few sessions.
     /// </summary>
     bool SupportsDialogue => false;
 
@@ -23,14 +23,17 @@ internal interface ISshTransport : IAsyncDisposable
     Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Runs a long-lived remote command that reads requests from standard input and writes an answer to standard output for each request.
-    /// If another remote command needs the SSH session, the standard input of the long-lived command is closed to end it.
+    /// Runs a long-lived remote command that reads requests from standard input and writes each answer to standard output. The command is
+    /// ended, by closing its standard input, when another remote command needs its SSH session.
     /// </summary>
     /// <returns>The command's exit status, and any output that the command wrote after the last request.</returns>
     Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
         => throw new NotSupportedException();
 
-    /// <summary>Opens a TCP connection from the host (direct-tcpip). No port is opened on the workstation.</summary>
+    /// <summary>
+    /// Opens a TCP connection that is tunneled through the SSH host (a direct-tcpip channel). No listening port is opened on the
+    /// workstation.
+    /// </summary>
     /// <exception cref="EtcdSshException">The host could not connect, and the error includes its reason: <c>SshJumpForwardingRefused</c>,
     /// <c>SshUnreachableFromJumpHost</c>, <c>SshJumpChannelRefused</c>; or <c>SshConnectionLost</c>.</exception>
     Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken);

@@ -3,7 +3,10 @@ namespace EtcdHa.Core.Transport.Shell;
 /// <summary>Quoting and helper snippets for a POSIX shell. All shell quoting goes through this class.</summary>
 internal static class PosixShell
 {
-    /// <summary>Defines <c>$newline</c>, for functions that split text without starting a program.</summary>
+    /// <summary>
+    /// Shell code that sets the variable <c>$newline</c> to a line feed. Shell functions use the variable to split text into lines without
+    /// starting an external program.
+    /// </summary>
     public const string Newline = "newline='\n'\n";
 
     /// <summary>
@@ -43,8 +46,8 @@ internal static class PosixShell
             + $"trap '{deaf}exit 129' HUP; trap '{deaf}exit 130' INT; trap '{deaf}exit 141' PIPE; trap '{deaf}exit 143' TERM";
     }
 
-    // Checks whether a character needs no quoting in a shell. These characters do need quoting: '~' (home directory), '=' (assignment, and
-    // zsh expands =word), braces (brace expansion) and wildcards.
+    // Checks whether a character can be used in a shell word without quoting. Some characters look harmless but are excluded on purpose:
+    // '~' (home directory), '=' (assignment; zsh also expands =word), braces (brace expansion) and wildcards.
     private static bool IsSafe(char c) =>
         char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '_' or '-' or ':' or ',' or '@' or '%' or '+';
 }

@@ -35,8 +35,8 @@ internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
         }
     }
 
-    // Checks whether an SSH error means that the connection dropped, in which case the operation is retried. A "host unreachable" error or
-    // a connect timeout counts as a drop only from the second attempt on. A host that is unreachable on the first attempt is not retried.
+    // Checks whether an SSH error means that the connection dropped, in which case the operation is retried. "Host unreachable" and a
+    // connect timeout count as a dropped connection only when they occur during a retry. On the first attempt, these two errors are final.
     private static bool IsDrop(EtcdSshException error, int number) => error.Id is EtcdError.SshConnectionLost or EtcdError.SshConnectFailed
         || (number > 1 && error.Id is EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout);
 }

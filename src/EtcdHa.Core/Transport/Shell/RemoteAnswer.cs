@@ -2,11 +2,14 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>The machine-readable output of a script. Each line has a name followed by fields.</summary>
+/// <summary>The output of a shell script that EtcdHa ran on a host. Each line has the form <c>name|field|field…</c>.</summary>
 /// <param name="Text">The complete output, which may include lines from other scripts. The output contains no secrets.</param>
 internal record RemoteAnswer(string Host, string Text)
 {
-    /// <summary>The field separator. User and group names never contain this character.</summary>
+    /// <summary>
+    /// The character that separates the fields in a line of script output. The fields can safely hold Unix user and group names, because
+    /// those names never contain this character.
+    /// </summary>
     public const char Separator = '|';
 
     /// <summary>Returns the value of every output line of the form <c>name|value</c> that has the given name.</summary>
@@ -40,7 +43,7 @@ internal record RemoteAnswer(string Host, string Text)
     public IEnumerable<string[]> Rows(string name, int count)
         => Values(name).Select(v => v.Split(Separator, count)).Where(f => f.Length == count);
 
-    /// <summary>Creates the error for output that does not have the expected format.</summary>
+    /// <summary>Creates the exception to throw if the output of a script on the host cannot be parsed.</summary>
     public EtcdHostException Unreadable()
         => new(EtcdError.HostResponseInvalid, Host, RemoteText.LastLines(Encoding.UTF8.GetBytes(Text))) { Subject = Host };
 }

@@ -31,7 +31,7 @@ internal sealed record RemoteOutput(string Host, string Step, int ExitCode, Read
     /// </exception>
     public void ThrowIfNotWritten()
     {
-        // Scripts run with LC_ALL=C, so error messages are in English.
+        // Searching the script's error output for English text is reliable, because all scripts run with LC_ALL=C.
         bool ErrorContains(string words) => ErrorText.Contains(words, StringComparison.OrdinalIgnoreCase);
         EtcdError? id = ExitCode == 0 ? null
             : ExitCode == OtherFileSystem ? EtcdError.HostFileSystemMismatch

@@ -25,7 +25,7 @@ internal sealed record RemoteScript(string Step, string Text)
     /// </summary>
     public bool ReadsInputItself { get; init; }
 
-    /// <summary>The time limit, from sending the request to receiving the last byte of output.</summary>
+    /// <summary>The script's timeout, measured from sending the script to the host until the last byte of its output arrives.</summary>
     public TimeSpan Timeout { get; init; } = DefaultTimeout;
 
     /// <summary>

@@ -4,9 +4,10 @@ using System.Text;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// The wire format for running a script over SSH. The command line reveals nothing about the script. Standard input carries base64 lines:
-/// first the frame (a wrapper script), then the script, then one line per input. The frame marks the start and end of the script's output
-/// on both streams and appends the exit code, so the caller can discard login noise and detect truncated output.
+/// The wire format for running a script over SSH. The script is sent on standard input, so the command line reveals nothing about it.
+/// Standard input carries base64 lines: first a wrapper script, then the script itself, then one line for each input of the script. The
+/// wrapper prints markers on stdout and stderr before and after the script's output, and then prints the exit code. The markers let the
+/// caller discard login messages and detect truncated output.
 /// </summary>
 internal static class RemoteShellProtocol
 {
@@ -17,7 +18,8 @@ internal static class RemoteShellProtocol
     public const int UnsupportedShell = 121;
 
     /// <summary>
-    /// The error message that the remote shell prints if, under sudo, it cannot open the SSH session's standard input through /proc.
+    /// Under sudo, EtcdHa's remote shell opens the SSH session's standard input through /proc. The shell prints this error message if that
+    /// fails.
     /// </summary>
     public const string ProcInputUnavailable = "no input through /proc";
 
@@ -25,8 +27,8 @@ internal static class RemoteShellProtocol
     public const int NotRoot = 123;
 
     /// <summary>
-    /// The last word of the custom password prompt that EtcdHa passes to sudo. If the password is wrong, sudo prints the prompt again. The
-    /// prompt ends with a newline, so that EtcdHa can read the repeated prompt as a complete line without waiting.
+    /// The last word of the custom password prompt that EtcdHa tells sudo to print. EtcdHa watches for this prompt, because sudo repeats it
+    /// after a wrong password. The prompt ends with a newline, so that EtcdHa receives it immediately as a complete line.
     /// </summary>
     public const string Prompt = " asks";
 
@@ -34,19 +36,20 @@ internal static class RemoteShellProtocol
     // consumes a pipe one byte at a time, so the remaining input lines stay available to that script.
     private const string ReadFrame = """'read -r frame && eval "$(printf %s "$frame" | base64 -d)"'""";
 
-    // The first command that runs as root under sudo. It keeps a script's input and output from passing through sudo, because sudo can log
-    // them (sudoers(5), log_input and log_output), and they may contain private keys. The shell that called sudo keeps the SSH session's
-    // stdin, stdout and stderr open as descriptors 3, 4 and 5. This command opens those descriptors directly through /proc.
+    // The shell command that sudo runs as root to start a script. It connects the script directly to the SSH session's stdin, stdout and
+    // stderr, bypassing sudo. The bypass is needed because these streams may contain private keys, and sudo can log them (sudoers(5),
+    // log_input and log_output). The shell that called sudo keeps the three streams open as descriptors 3, 4 and 5, and this command opens
+    // them through /proc.
     private const string Enter =
         $$"""'[ -r "/proc/$2/fd/3" ] || { echo "{{ProcInputUnavailable}}" >&2; exit 1; }; """
         + """echo "$1 began"; exec sh -c "$0" "$1" <"/proc/$2/fd/3" >"/proc/$2/fd/4" 2>"/proc/$2/fd/5" 3<&- 4>&- 5>&-'""";
 
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
 
-    // The loop that lets one root shell run several scripts. Each script runs in its own process, which has the script's unique ID (marker)
-    // as an argument. Input lines that a script leaves unread are skipped, never executed. The loop exits if it receives an incomplete
-    // script. The shell is reused for only five seconds after its first script: if a script arrives later, the loop exits without running
-    // it.
+    // A shell loop that lets one root shell run several scripts. Each script runs in its own process, with the script's unique ID as an
+    // argument. If a script leaves some of its input lines unread, the loop discards them and never executes them. The loop exits if it
+    // receives an incomplete script. It also exits, without running the script, if a script arrives five seconds or more after the first
+    // one.
     private const string Turns = PosixShell.Uptime + $$"""
         began=
         while read -r turn; do
@@ -61,10 +64,11 @@ internal static class RemoteShellProtocol
         """;
 
     /// <summary>
-    /// Returns the SSH command line that runs a script sent on standard input. The command line contains the script's unique ID (marker),
-    /// so that <see cref="StopScript"/> can find the process. To work in sh, bash, zsh, fish and csh, the command line uses single quotes
-    /// and has no backslash, newline or exclamation mark. If the SSH user is root, sudo is not called and need not be installed. If sudo
-    /// needs a password, the wrapper script <see cref="SudoFrame"/> calls sudo instead of this command line.
+    /// Returns the SSH command line that runs a script sent on standard input. The command line contains the script's unique ID
+    /// (<paramref name="marker"/>), so that <see cref="StopScript"/> can find the script's process. The command line must work in sh, bash,
+    /// zsh, fish and csh, so it uses single quotes and has no backslash, newline or exclamation mark. If the SSH user is root, sudo is not
+    /// called and need not be installed. If sudo needs a password, the command line does not call sudo; the wrapper script
+    /// <see cref="SudoFrame"/> does.
     /// </summary>
     /// <param name="sudo">How to become root; null to run as the login user.</param>
     public static string Command(RemoteSudo? sudo, string marker)
@@ -77,13 +81,13 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>
-    /// Returns a shell script that stops other scripts on the host. Each of those scripts is identified by a unique word (marker) in its
-    /// command line. Their process groups get SIGTERM, and SIGKILL ten seconds later. A script that ignores SIGTERM gets no SIGKILL,
-    /// because it is in a critical section and exits by itself.
+    /// Returns a shell script that stops running EtcdHa scripts on the host. It finds each script by the unique ID (marker) in that
+    /// script's command line. The script's process group gets SIGTERM, followed by SIGKILL ten seconds later. SIGKILL is not sent to a
+    /// script that ignores SIGTERM, because such a script is in a critical section and will exit by itself.
     /// </summary>
     /// <remarks>
-    /// SSH's own signal requests cannot be used. sshd does not deliver them to root processes under sudo. Before OpenSSH 9.8, sshd does not
-    /// deliver them to a root login either.
+    /// The signal requests of the SSH protocol cannot be used instead, because sshd does not deliver them to root processes under sudo.
+    /// Before OpenSSH 9.8, sshd does not deliver them to a root login either.
     /// </remarks>
     /// <param name="wait">Whether to wait up to three seconds for the processes to clean up and exit.</param>
     public static string StopScript(IEnumerable<string> markers, bool wait = false) => HostProcesses.MarkedFunction(markers) + $$"""
@@ -131,7 +135,7 @@ internal static class RemoteShellProtocol
         return Lines([.. opening, name, .. Parts(script, marker), name]);
     }
 
-    /// <summary>Returns the line that a <see cref="RootShell"/> prints on both streams when it is ready for the next script.</summary>
+    /// <summary>Returns the line that a <see cref="RootShell"/> prints on stdout and stderr when it is ready for the next script.</summary>
     public static byte[] Terminator(string marker) => Encoding.ASCII.GetBytes($"{marker} next\n");
 
     private static ReadOnlyMemory<byte>[] Parts(RemoteScript script, string marker)
@@ -140,8 +144,8 @@ internal static class RemoteShellProtocol
         return [Encoding.UTF8.GetBytes(Frame(marker, EncodedLength(text.Length) - 1)), text, .. script.Inputs];
     }
 
-    // Encodes each part as one base64 line. A part may contain a private key, so all lines are written directly into a single buffer. When
-    // the caller clears that buffer, no encoded copy of the key remains in memory.
+    // Encodes each of the given byte sequences as one base64 line. The bytes may contain a private key, so all lines are written directly
+    // into a single buffer, without temporary copies. After the caller clears that buffer, no encoded copy of the key remains in memory.
     private static byte[] Lines(ReadOnlyMemory<byte>[] parts)
     {
         byte[] lines = new byte[parts.Sum(part => EncodedLength(part.Length))];
@@ -191,12 +195,12 @@ internal static class RemoteShellProtocol
 
     private static byte[] Begin(string marker) => Encoding.ASCII.GetBytes($"{marker} begin\n");
 
-    // Returns the wrapper script that reads another script from standard input and runs it on the host.
+    // Returns a wrapper script that reads EtcdHa's actual script from standard input and runs it on the host.
     // The wrapper moves standard input to descriptor 3, so that programs in the script cannot consume the remaining input lines.
-    // The script runs in a subshell, so `exit`, a syntax error and `set -e` end the script but not the wrapper.
-    // The script arrives as one line. The shell's `read` is slow for a long line, so dd first reads the bytes that have already arrived,
-    // and `read` gets the rest. dd is not used for short scripts, because dd in old uutils coreutils reads too much with a block size below
-    // 8 KiB.
+    // The script runs in a subshell, so `exit`, a syntax error or `set -e` ends only the script and not the wrapper.
+    // The script arrives as one long line, which the shell's `read` command reads slowly. For speed, dd reads the bytes that have already
+    // arrived, and `read` gets only the rest. Short scripts are read without dd, because the dd of old uutils coreutils reads too many
+    // bytes if the block size is below 8 KiB.
     private static string Frame(string marker, int length) => $$"""
         umask 077
         LC_ALL=C; export LC_ALL
@@ -221,11 +225,11 @@ internal static class RemoteShellProtocol
         exit 0
         """.ReplaceLineEndings("\n");
 
-    // Returns a wrapper script that runs another script as root when sudo needs a password.
-    // sudo reads the password from a separate pipe, so the password never reaches the other script, even if sudo does not prompt.
-    // If the password is wrong, sudo prompts again. Closing the pipe at that point would make pam_faillock count a second failed login. The
-    // wrapper therefore keeps the pipe open and kills sudo, which an unprivileged user may do while sudo is prompting.
-    // sudo's own messages are forwarded only if the other script never started, so that they do not mix with that script's output.
+    // Returns a wrapper script that runs EtcdHa's actual script as root, for hosts on which sudo needs a password.
+    // sudo reads the password from a separate pipe. The password therefore never reaches the actual script, even if sudo does not prompt.
+    // If the password is wrong, sudo prompts again. The wrapper then kills sudo, which an unprivileged user may do during the prompt. The
+    // wrapper does not simply close the pipe, because pam_faillock would count that as a second failed login.
+    // sudo's own messages are forwarded only if the actual script never started, so that they do not mix with the script's output.
     private static string SudoFrame(string marker) => $$"""
         umask 077
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin; export PATH

@@ -23,7 +23,7 @@ internal static class RemoteText
                 [.. text.Select((c, i) => IsTerminalControl(c) && !(c == '\r' && text.AsSpan(i + 1).StartsWith("\n")) ? '\uFFFD' : c)])
             : text;
 
-    /// <summary>Returns the last non-empty lines, joined by <c>"; "</c>.</summary>
+    /// <summary>Returns the last non-empty lines of a remote command's output, joined by <c>"; "</c>.</summary>
     /// <returns>At most 5 lines and 800 characters, without control characters; "no message" if there are no lines.</returns>
     public static string LastLines(ReadOnlySpan<byte> bytes)
     {

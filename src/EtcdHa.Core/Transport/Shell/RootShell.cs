@@ -15,8 +15,8 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
-    // How long after its start a root shell is given further scripts. The shell on the host rejects scripts that arrive five seconds or
-    // more after its start. The shell measures that time in whole seconds and can be up to one second off, so this limit is four seconds.
+    // The maximum age at which a root shell is still reused for another script. On the host, the shell rejects new scripts once it is five
+    // seconds old. The limit here is one second lower, because the host measures the shell's age only in whole seconds.
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
@@ -28,8 +28,8 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     public string Marker => marker;
 
     /// <summary>
-    /// Whether this root shell was closed because the output of its first script was still incomplete after a one-second wait. Output stays
-    /// incomplete if the SSH user's login shell discards standard error, or buffers all output until the SSH command exits.
+    /// Whether EtcdHa closed this root shell because part of the first script's output had not arrived after a one-second wait. This
+    /// happens if the SSH user's login shell discards standard error, or holds back all output until the SSH command exits.
     /// </summary>
     public bool WasLate { get; private set; }
 

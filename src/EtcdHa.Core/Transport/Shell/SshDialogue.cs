@@ -13,13 +13,16 @@ internal sealed class SshDialogue
     private Turn _turn = new([]);
     private bool _isEnded;
 
-    /// <summary>Creates an exchange that sends the given bytes to a remote command's standard input, and then closes that input.</summary>
+    /// <summary>
+    /// Creates an <see cref="SshDialogue"/> that sends the given bytes to a remote command's standard input, and then closes that input.
+    /// </summary>
     public static SshDialogue Of(ReadOnlyMemory<byte> input) => new() { _question = input, _isEnded = true };
 
     /// <summary>Writes the next request to the remote command's standard input. Discards the output of earlier requests.</summary>
-    /// <param name="lastWord">The end marker. The response is complete when the marker has appeared on both stdout and stderr.</param>
-    /// <returns>A task that completes when the response is complete. The task never completes if the command exits first. The result is
-    /// null, and nothing is sent, if the standard input is already closed.</returns>
+    /// <param name="lastWord">The marker that the remote command prints after its response. The response is complete when the marker has
+    /// appeared on both stdout and stderr.</param>
+    /// <returns>A task that completes when the response is complete. The task never completes if the remote command exits first. If the
+    /// standard input is already closed, this method sends nothing and returns null.</returns>
     public Task? Send(ReadOnlyMemory<byte> question, byte[] lastWord)
     {
         lock (_lock)

@@ -29,7 +29,8 @@ internal static class SudoRefusal
         ("I'm afraid I can't do that", EtcdError.SudoNotAllowed),
     ];
 
-    /// <returns>The sudo error; null if sudo did not cause the failure.</returns>
+    /// <summary>Determines from a failed command's standard error whether sudo refused to run the command.</summary>
+    /// <returns>An exception that explains why sudo refused; null if sudo did not cause the failure.</returns>
     public static EtcdSudoException? Recognize(ReadOnlySpan<byte> errorOutput, string host, string marker)
     {
         string prompt = marker + RemoteShellProtocol.Prompt;

@@ -3,7 +3,8 @@ using System.Text;
 namespace EtcdHa.Core.Transport.Ssh;
 
 /// <summary>
-/// Reads text up to a size limit, because a file such as a device may be endless. Memory use grows with the text, not with the limit.
+/// Reads text up to a size limit, because some files, such as /dev/zero, never end. Memory is allocated only for the text that is actually
+/// read, so a high limit costs nothing.
 /// </summary>
 internal static class BoundedText
 {

@@ -26,7 +26,8 @@ public sealed class ProtectEtcdSnapshotCommand : SnapshotFileCommand
     private string[] _certificates = [];
 
     /// <summary>
-    /// The paths of certificates with RSA keys, in PEM or DER format. The private key of any of them can decrypt the file.
+    /// The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be in PEM or DER format. The
+    /// private key of any one of them can decrypt the snapshot.
     /// </summary>
     [Parameter(Mandatory = true), ValidateNotNullOrEmpty]
     public string[] CertificatePath { get; set; } = [];

@@ -7,14 +7,14 @@ namespace EtcdHa.Commands;
 
 /// <summary>Removes old backups from a folder according to a retention policy.</summary>
 /// <remarks>
-/// <para>A backup is kept if any -Keep parameter selects it. Backups are counted separately for each cluster ID. A restored cluster has a
-/// new ID.</para>
-/// <para>The newest backup and the newest verified backup of each cluster are always kept. The verified backup is checked again before
-/// anything is removed. If it is damaged, the next verified backup is kept instead.</para>
-/// <para>An encrypted backup is verified against the SHA-256 that Protect-EtcdSnapshot recorded. One without a recorded hash does not count
-/// as verified. If no backup of a cluster can be verified, none of that cluster's backups is removed.</para>
-/// <para>The cmdlet removes only backups that Backup-EtcdCluster created, including their .cluster folders. It also removes files that an
-/// interrupted backup left at least one day ago.</para>
+/// <para>A backup is kept if at least one of the -Keep parameters selects it. The backups of each cluster ID are counted separately. A
+/// restore gives a cluster a new ID, so backups from before and after a restore are counted separately too.</para>
+/// <para>The newest backup and the newest verified backup of each cluster are always kept. The newest verified backup is checked again
+/// before anything is removed. If it is damaged, the next older verified backup is kept instead.</para>
+/// <para>An encrypted backup is verified against the SHA-256 that Protect-EtcdSnapshot recorded. An encrypted backup without a recorded
+/// hash does not count as verified. If no backup of a cluster can be verified, none of that cluster's backups is removed.</para>
+/// <para>The cmdlet removes only backups that Backup-EtcdCluster created. With each snapshot NAME.db, it removes the folder NAME.cluster
+/// next to it. It also removes the leftover files of interrupted backups if they are at least one day old.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>

@@ -181,8 +181,8 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
                 EtcdSnapshot snapshot = await compare(SnapshotVerifier.Read(path, cancellationToken));
                 if (boot is not null && snapshot.Integrity != EtcdSnapshotIntegrity.Invalid)
                 {
-                    // If the temporary etcd for -Boot does not start, report the error but still return the snapshot's integrity and hash
-                    // results.
+                    // The -Boot switch tests the snapshot by starting a temporary etcd from it. If that etcd does not start, report the
+                    // error, but still return the results of the snapshot's integrity check and hash check.
                     await pipeline.AttemptAsync(path, async () => snapshot = snapshot with { Boot = await boot(snapshot) });
                 }
 

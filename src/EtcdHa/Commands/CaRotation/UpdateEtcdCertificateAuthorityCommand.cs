@@ -72,7 +72,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     [Parameter(ParameterSetName = Forward), KeyAlgorithmTransformation, PSDefaultValue(Help = "from the topology")]
     public EtcdKeyAlgorithm? KeyAlgorithm { get; set; }
 
-    /// <summary>Skips the safety snapshot before the rotation.</summary>
+    /// <summary>Skips the etcd snapshot that the cmdlet normally saves as a precaution before it rotates the CA.</summary>
     [Parameter(ParameterSetName = Forward)]
     public SwitchParameter SkipSnapshot { get; set; }
 
@@ -84,7 +84,7 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     [Parameter(ParameterSetName = Forward)]
     public SwitchParameter AbandonUnfinished { get; set; }
 
-    /// <summary>Rolls back an unfinished rotation to the old CA.</summary>
+    /// <summary>Rolls back an unfinished CA rotation, so that the cluster uses the old CA again.</summary>
     [Parameter(Mandatory = true, ParameterSetName = Back)]
     public SwitchParameter Undo { get; set; }
 

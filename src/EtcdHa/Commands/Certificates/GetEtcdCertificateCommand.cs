@@ -61,8 +61,8 @@ public sealed class GetEtcdCertificateCommand : SshCommand
     public TimeSpan? Within { get; set; }
 
     /// <summary>
-    /// Returns one Boolean instead of rows. It is $true if every host was inspected, no certificate has a problem, and none expires within
-    /// -Within (30 days by default).
+    /// Returns one Boolean instead of the list of certificates. The result is $true if every host was inspected, no certificate has a
+    /// problem, and no certificate expires within the -Within period (30 days by default).
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }

@@ -8,8 +8,9 @@ namespace EtcdHa.Commands;
 /// <summary>Validates your own certificate authority (CA) and imports it into the staging folder.</summary>
 /// <remarks>
 /// <para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private
-/// key must match the certificate. kubeadm checks none of this.</para>
-/// <para>Without -KeyPath, the CA is an external CA, and you must have the certificates signed elsewhere.</para>
+/// key must match the certificate. kubeadm does not check these requirements.</para>
+/// <para>If you omit -KeyPath, the CA is treated as an external CA. You must then have the members' certificates signed outside
+/// EtcdHa.</para>
 /// </remarks>
 /// <example>
 /// <summary>Use your own CA</summary>

@@ -115,7 +115,8 @@ public sealed class ImportEtcdCertificateCommand : MemberCommand
             }
         }
 
-        // Return the members in topology order, regardless of the file names.
+        // Output the imported certificates grouped by member, in the order of the members in the topology. The names of the imported files
+        // do not affect the order.
         ILookup<EtcdMember, EtcdMemberCertificate> certificates = imported.ToLookup(c => c.Member);
         foreach (EtcdMember member in topology.Members.Where(certificates.Contains))
         {

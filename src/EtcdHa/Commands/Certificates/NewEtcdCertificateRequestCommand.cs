@@ -10,9 +10,10 @@ namespace EtcdHa.Commands;
 /// The request has the subject, names and key usages that kubeadm would use. The private keys stay in the staging folder.</para>
 /// <para>Import the signed certificates with Import-EtcdCertificate. Import the CA certificate with Import-EtcdCertificateAuthority,
 /// without -KeyPath, before or after you create the requests.</para>
-/// <para>Valid keys and requests are kept. If a request has other SANs than the topology requires, or its key is missing or does not match,
-/// an error names the file and every difference. -Reissue creates such a request again with a new key, and removes the certificate of the
-/// old key.</para>
+/// <para>Existing keys and requests are kept if they are valid. An existing request is invalid if its SANs differ from the topology, or if
+/// its private key is missing or does not match. For an invalid request, the cmdlet reports an error that names the file and every
+/// difference. With -Reissue, the cmdlet instead creates a new key and request, and removes the certificate that was issued for the old
+/// key.</para>
 /// </remarks>
 /// <example>
 /// <summary>Create requests and sign them with openssl</summary>

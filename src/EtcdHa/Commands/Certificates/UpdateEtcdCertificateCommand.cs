@@ -53,7 +53,10 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class UpdateEtcdCertificateCommand : ProcedureCommand
 {
-    /// <summary>The certificates to renew, by their kubeadm names. The default is all four.</summary>
+    /// <summary>
+    /// The names of the certificates to renew. By default, the server, peer, healthcheck client and API server client certificates are all
+    /// renewed.
+    /// </summary>
     [Parameter, PSDefaultValue(Help = "all four")]
     [ValidateSet(
         KubeadmCertificates.ServerName, KubeadmCertificates.PeerName, KubeadmCertificates.HealthcheckClientName,

@@ -13,12 +13,14 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet copies three files to /etc/kubernetes/pki or -CertificatesDirectory: etcd/ca.crt (0644), apiserver-etcd-client.crt
 /// (0644) and apiserver-etcd-client.key (0600). They are owned by root. The CA key is never copied. Each file is uploaded, verified, and
 /// then renamed into place. Files that are up to date are not changed.</para>
-/// <para>The client certificate is that of the first member, or of the member that -Member names. Any member's certificate works. The
-/// cmdlet checks its chain, key, validity and usage before it connects to a host.</para>
-/// <para>A host that has a different etcd CA is refused without -ReplaceCa, because its API server might use another etcd cluster.</para>
+/// <para>Every member has an API server client certificate in the staging folder, and any of them works. The cmdlet copies the certificate
+/// of the first member, or of the member that -Member names. It checks the certificate's chain, key, validity and usage before it connects
+/// to a host.</para>
+/// <para>If a host already has a different etcd CA, the cmdlet refuses to change that host, because its API server might use another etcd
+/// cluster. Use -ReplaceCa to overwrite the CA.</para>
 /// <para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate
-/// renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file. To
-/// remove the last one, write controlPlane: [].</para>
+/// renewal, CA rotation, status and reports then include that host. To remove a host, delete it from the controlPlane list in the topology
+/// file. To remove the last host, write controlPlane: [].</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>

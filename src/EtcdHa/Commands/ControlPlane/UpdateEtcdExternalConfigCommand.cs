@@ -43,8 +43,8 @@ namespace EtcdHa.Commands;
 public sealed class UpdateEtcdExternalConfigCommand : ProcedureCommand
 {
     /// <summary>
-    /// The member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any
-    /// of them works. A control plane host that also runs an etcd member keeps that member's certificate.
+    /// The etcd member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate,
+    /// and any of them works. If a control plane host also runs an etcd member, the host keeps the certificate of its own member.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the first member")]
     [ArgumentCompleter(typeof(MemberCompleter))]

@@ -57,8 +57,8 @@ internal sealed class ClusterWork(
     };
 
     /// <summary>
-    /// Runs the safety checks of <see cref="ClusterGuard"/>. Afterwards, <see cref="Topology"/> contains the cluster ID if the cluster has
-    /// been bootstrapped.
+    /// Runs the safety checks that must pass before a command changes the cluster (<see cref="ClusterGuard"/>). If the cluster has been
+    /// bootstrapped, this method also sets the cluster ID in <see cref="Topology"/>.
     /// </summary>
     /// <param name="run">The identity of this cmdlet execution. If an identity is given, the method also records the cluster ID and removes
     /// files that an earlier restore left on the hosts. Pass null if nothing may be written, as with -WhatIf.</param>
@@ -75,7 +75,10 @@ internal sealed class ClusterWork(
         topology = guard.Topology;
     }
 
-    /// <summary>The event handlers that write verbose text, warnings, progress, and an error for each failed host.</summary>
+    /// <summary>
+    /// The event handlers that pass an operation's verbose messages, warnings and progress to PowerShell. They also write a PowerShell
+    /// error for each host that fails.
+    /// </summary>
     public RunEvents Events => new()
     {
         Verbose = pipeline.WriteVerbose,
@@ -122,16 +125,16 @@ internal sealed class ClusterWork(
 
     /// <summary>Creates the context (connections, settings and log) for an operation that is allowed to change hosts.</summary>
     /// <param name="identity">Identifies this cmdlet execution in locks and journals. Its Cluster property must already be set.</param>
-    /// <param name="settings">The operation's timeouts and options. Their ThrottleLimit property is replaced by the value of the cmdlet's
+    /// <param name="settings">The operation's timeouts and options. This method overrides <c>settings.ThrottleLimit</c> with the cmdlet's
     /// -ThrottleLimit parameter.</param>
     public ClusterContext ContextFor(RunIdentity identity, OperationSettings settings)
         => Context with { Run = RunOf(identity), Settings = settings with { ThrottleLimit = throttleLimit } };
 
     /// <summary>
-    /// Runs an operation on the cluster, and writes the resulting <see cref="EtcdOperation"/> to the pipeline. Writes no result if the
-    /// operation was refused, or if the user did not confirm it.
+    /// Runs an operation on the cluster, and writes the resulting <see cref="EtcdOperation"/> to the pipeline. Writes no result if a safety
+    /// check refused the operation, or if the user did not confirm it.
     /// </summary>
-    /// <exception cref="ProcedureFailedException">The procedure did not complete.</exception>
+    /// <exception cref="ProcedureFailedException">The operation did not complete.</exception>
     public async Task RunAsync(ClusterContext context, Func<ClusterContext, Procedure> create, CancellationToken cancellationToken)
     {
         try

@@ -3,7 +3,9 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
 
-/// <summary>The base class of installation cmdlets (<see cref="StepCommand"/>) that may stop or restart a running etcd.</summary>
+/// <summary>
+/// The base class of cmdlets that run one installation step and may stop or restart a running etcd member while doing so.
+/// </summary>
 public abstract class DisruptiveStepCommand : StepCommand
 {
     private bool _confirmsPlan;

@@ -7,13 +7,13 @@ namespace EtcdHa.Commands;
 /// <summary>Gets the history of operations on the hosts, including running and interrupted operations and their locks.</summary>
 /// <remarks>
 /// <para>Every command that changes a host locks the host and records its steps in a journal in /var/lib/etcdha, which only root can read.
-/// One execution of a command is called a run. From any workstation, you can see who started a run, when, its current step, and its
-/// outcome. The newest 20 runs are kept. This cmdlet changes nothing.</para>
-/// <para>The commands that return an EtcdOperation also record their phases in the staging folder's journal (journal.jsonl). Member and
-/// HostName are empty in those rows.</para>
-/// <para>A run with the state Running holds the lock. ExpiresAt is the time when the lock expires unless the run renews it.</para>
-/// <para>Interrupted means that the workstation or the connection was lost, or the host restarted. The next run reports the interruption,
-/// cleans up, and continues.</para>
+/// One execution of a command is called a run. From any workstation, you can see who started each run and when. You can also see the run's
+/// current step and its outcome. The newest 20 runs are kept. This cmdlet changes nothing.</para>
+/// <para>Commands that return an EtcdOperation object also record their progress in a journal in the staging folder (journal.jsonl). In the
+/// rows from that journal, the Member and HostName properties are empty.</para>
+/// <para>A run with the state Running holds the host's lock. ExpiresAt is the time when the lock expires unless the run renews it.</para>
+/// <para>The state Interrupted means that the workstation or the connection was lost, or the host restarted. The next run reports the
+/// interruption, cleans up, and continues.</para>
 /// </remarks>
 /// <example>
 /// <summary>Find out who is changing the hosts</summary>
@@ -39,7 +39,8 @@ public sealed class GetEtcdRunJournalCommand : HostCommand
     private protected override string Activity => "Reading the journals";
     private protected override string? Effect => null;
 
-    // This method runs once per member, but all members of a cluster share one staging folder. Read that folder's journal only once.
+    // Reads the journal in the staging folder. This method runs once per member, but all members of a cluster share one staging folder. A
+    // folder that has already been read is therefore skipped.
     private protected override void Prepare(MemberWork work)
     {
         lock (_folders)

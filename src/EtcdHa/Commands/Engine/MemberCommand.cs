@@ -9,8 +9,8 @@ using EtcdHa.Paths;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The base class of cmdlets that process each member of a topology. It collects the input, calls ShouldProcess, and does the work after
-/// the last input object.
+/// The base class of cmdlets that process each member of a topology. The class collects the members from the pipeline and asks for
+/// confirmation (ShouldProcess). It processes the members only after the last pipeline object has arrived.
 /// </summary>
 public abstract class MemberCommand : AsyncCmdlet
 {
@@ -46,7 +46,10 @@ public abstract class MemberCommand : AsyncCmdlet
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
 
-    /// <summary>Returns the default staging folder of a topology.</summary>
+    /// <summary>
+    /// Returns the staging folder to use if -StagingPath is omitted: etcd-staging next to the topology file. If the topology was read from
+    /// a staging folder, that folder is returned instead.
+    /// </summary>
     internal static string DefaultStagingOf(EtcdTopology? topology)
     {
         string folder = Path.GetDirectoryName(topology?.Path) ?? "";

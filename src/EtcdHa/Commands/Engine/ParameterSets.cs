@@ -1,8 +1,8 @@
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The names of the parameter sets for cmdlets that take a topology and a second positional argument. The topology is either the first
-/// argument or comes from the pipeline.
+/// The names of the PowerShell parameter sets for cmdlets that take a topology and one more positional argument. In one set, the topology
+/// is the first argument. In the other set, the topology comes from the pipeline.
 /// </summary>
 internal static class ParameterSets
 {

@@ -4,10 +4,10 @@ namespace EtcdHa.Commands;
 public abstract class PlanCommand : ClusterCommand
 {
     /// <summary>
-    /// Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error
-    /// that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its
-    /// member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's
-    /// own, the data is always used. No data is deleted.
+    /// Specifies what to do if a host has no installed member but still has etcd data from an earlier member. Refuse (the default) reports
+    /// an error that says which member and cluster the data belongs to. MoveAside renames the data directory with a time stamp. Adopt uses
+    /// the data if the member ID and cluster ID in the data match the topology. This parameter is ignored if the cluster's unique
+    /// initial-cluster-token proves that the data belongs to the member being installed; such data is always used. No data is deleted.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }

@@ -15,22 +15,23 @@ public abstract class StepCommand : ClusterCommand
     /// <summary>The timeouts and safety overrides, such as -AllowQuorumLoss, from the cmdlet's parameters.</summary>
     private protected virtual OperationSettings Limits => new();
 
-    /// <summary>Creates the procedure from the cmdlet's parameters.</summary>
+    /// <summary>Creates the <see cref="Procedure"/> object that performs this cmdlet's work, based on the cmdlet's parameters.</summary>
     /// <param name="members">The members that were selected with -Member or piped in from the previous cmdlet; all members by
     /// default.</param>
     private protected abstract Procedure Create(ClusterContext context, IReadOnlyList<EtcdMember> members);
 
     /// <summary>
-    /// Whether the cmdlet asks the user once (with ShouldProcess) to confirm all planned changes. If false, the cmdlet asks for
-    /// confirmation only before it stops or restarts a running etcd.
+    /// Whether the cmdlet calls ShouldProcess once to confirm all planned changes together. If false, the cmdlet asks for confirmation only
+    /// when it is about to stop or restart a running etcd.
     /// </summary>
     private protected virtual bool ConfirmsPlan => true;
 
-    // This override skips the cluster's safety checks, because ConnectAsync runs them later, after the user has confirmed the changes. As a
-    // result, the cmdlet connects to no host if -WhatIf is set or a required local file is missing.
+    // Do nothing here. The base class would run the cluster's safety checks at this point, but this class runs them later, in ConnectAsync,
+    // after the user has confirmed the changes. The cmdlet therefore connects to no host if -WhatIf is set or a required local file is
+    // missing.
     private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Runs the safety checks of <see cref="ClusterGuard"/>, which open the first connections to the hosts.</summary>
+    /// <summary>Connects to the hosts for the first time, and runs the cluster's safety checks (see <see cref="ClusterGuard"/>).</summary>
     private protected virtual Task ConnectAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         foreach (EtcdMember member in cluster.Members)
@@ -43,7 +44,8 @@ public abstract class StepCommand : ClusterCommand
             }
             catch (EtcdHaException)
             {
-                // Ignore a host's invalid SSH settings here. When the operation runs, it reports the invalid settings and skips that host.
+                // This host's SSH settings are invalid. Ignore the error for now: the cmdlet reports it later, when it tries to work on the
+                // host, and then skips the host.
             }
         }
 

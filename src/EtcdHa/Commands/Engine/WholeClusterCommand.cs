@@ -13,6 +13,6 @@ public abstract class WholeClusterCommand : ProcedureCommand
     [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>Hides the inherited -Member parameter, because the cmdlet always works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on all members of the cluster.</summary>
     public sealed override string[]? Member { get; set; }
 }

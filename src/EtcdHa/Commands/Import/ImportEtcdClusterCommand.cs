@@ -216,8 +216,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
         }
     }
 
-    // Creates a one-member topology for the host that the user specified. The host key fingerprint and the secrets of the SSH target apply
-    // only to that host. The remaining SSH settings become the defaults for all hosts.
+    // Creates a topology whose only member is the host that the user specified with -SshTarget. The host key fingerprint and the secrets in
+    // -SshTarget apply only to that host. All other settings in -SshTarget become the default SSH settings for all hosts.
     private static EtcdTopology KnownOf(EtcdSshTarget target, string? userName) => new()
     {
         KubernetesVersion = "",

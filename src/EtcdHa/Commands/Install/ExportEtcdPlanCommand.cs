@@ -31,7 +31,7 @@ public sealed class ExportEtcdPlanCommand : PSCmdlet
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>Returns the file that was written.</summary>
+    /// <summary>Writes an object for the saved plan file to the pipeline.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 

@@ -9,12 +9,15 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Gets the etcd image of a topology or a Kubernetes version, as kubeadm config images list prints it.</summary>
+/// <summary>
+/// Gets the etcd image for a topology or a Kubernetes version. The image is the same one that the command "kubeadm config images list"
+/// prints.
+/// </summary>
 /// <remarks>
-/// <para>By default, the cmdlet connects to nothing. The repository and tag come from a built-in table of Kubernetes 1.13 to 1.37, by minor
-/// and patch version. Use the result to pull or mirror the image before the hosts need it.</para>
-/// <para>With -From, the cmdlet runs kubeadm on a host instead. Use this for a Kubernetes version that is newer than this module, and pass
-/// the tag to New-EtcdTopology as -ImageTag.</para>
+/// <para>By default, the cmdlet works offline. It looks up the image repository and tag in a built-in table that covers Kubernetes 1.13 to
+/// 1.37, including differences between patch versions. Use the result to pull or mirror the image before the hosts need it.</para>
+/// <para>With -From, the cmdlet runs kubeadm on a host instead. Use -From for a Kubernetes version that is newer than this module, and pass
+/// the returned image tag to New-EtcdTopology as -ImageTag.</para>
 /// <para>-All returns every image of the Kubernetes version in kubeadm's order: the control plane images, CoreDNS, pause and etcd.</para>
 /// </remarks>
 /// <example>
@@ -25,7 +28,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>List all images of a version in a mirror</summary>
 /// <code>Get-EtcdImage -KubernetesVersion v1.33.13 -ImageRepository registry.example.com/k8s -All | ForEach-Object Image</code>
-/// <para>Prints what kubeadm config images list --kubernetes-version v1.33.13 --image-repository registry.example.com/k8s prints.</para>
+/// <para>Prints the same images as the command "kubeadm config images list" with this Kubernetes version and image repository.</para>
 /// </example>
 /// <example>
 /// <summary>Get the tag for a Kubernetes version that is newer than this module</summary>
@@ -124,7 +127,8 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
 
     private void Write(EtcdTopology topology, object target)
     {
-        // An error for one Kubernetes version is non-terminating, so that the images of the other requested versions are still returned.
+        // Report a failure as a non-terminating error. If several Kubernetes versions were requested, the cmdlet then still returns the
+        // images of the remaining versions.
         this.Attempt(target, () =>
         {
             if (All)

@@ -5,11 +5,13 @@ namespace EtcdHa.Commands;
 
 /// <summary>Previews every change that an installation would make on the workstation and on the hosts.</summary>
 /// <remarks>
-/// <para>The cmdlet inspects all hosts in parallel, with one connection and one round trip each. It compares them with the result of
-/// New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod. It changes
-/// nothing. Anything that is already up to date has no step. The plan also warns about known advisories for the etcd version.</para>
-/// <para>Each step shows the host, the path or unit, the reason, and the hash, owner and mode before and after. It also shows the diff of a
-/// replaced text file, any restart of a unit or a running etcd, and the effect on the quorum.</para>
+/// <para>The cmdlet inspects all hosts in parallel, with one SSH connection and one round trip per host. It compares each host with the
+/// state that these cmdlets would produce: New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles
+/// and Install-EtcdStaticPod. It changes nothing. The plan has one step for each necessary change. The plan also warns about known
+/// advisories for the etcd version.</para>
+/// <para>Each step shows the host, the path or systemd unit, and the reason for the change. It shows the file's hash, owner and mode before
+/// and after the change. It also shows the diff of a replaced text file, any restart of a unit or a running etcd, and the effect on the
+/// quorum.</para>
 /// <para>Keys and certificates appear only as hashes, and have no hash if they do not exist yet. For a new cluster, the
 /// initial-cluster-token is generated and stored in the plan.</para>
 /// <para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. Use -Member to

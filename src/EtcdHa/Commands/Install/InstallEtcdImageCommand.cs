@@ -11,12 +11,13 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet pulls the image that the static pod manifest names. It uses the first available tool for the container runtime: crictl
 /// or ctr (namespace k8s.io) for containerd, crictl or podman for CRI-O, and docker for Docker Engine. A host that already has the images
 /// is not changed.</para>
-/// <para>ctr gets the mirrors and certificates in containerd's config_path. It does not use containerd's registry credentials, its proxy or
-/// the deprecated setting registry.mirrors. Install crictl on a host that needs one of these.</para>
-/// <para>No static pod can start without the sandbox image. The configuration of the container runtime selects that image, not kubeadm. It
-/// appears as a separate step in the result.</para>
-/// <para>If a registry is unreachable, you get the error message of the pull tool now, instead of a static pod that does not start
-/// later.</para>
+/// <para>ctr uses the registry mirrors and certificates from containerd's config_path. However, ctr does not use containerd's registry
+/// credentials, containerd's proxy, or the deprecated setting registry.mirrors. If a host needs one of these three, install crictl on that
+/// host.</para>
+/// <para>No static pod can start without the sandbox image. The container runtime's configuration, not kubeadm, determines which sandbox
+/// image is used. The cmdlet's output lists the pull of the sandbox image as a separate step.</para>
+/// <para>Pulling in advance reveals an unreachable registry immediately, with a clear error message. Without it, you would only see later
+/// that the static pod does not start.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>

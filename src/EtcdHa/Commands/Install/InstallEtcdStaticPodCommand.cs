@@ -38,10 +38,11 @@ public sealed class InstallEtcdStaticPodCommand : DisruptiveStepCommand
     public EtcdManifestGenerator Generator { get; set; }
 
     /// <summary>
-    /// Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error
-    /// that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its
-    /// member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's
-    /// own, the data is always used. No data is deleted.
+    /// Specifies what to do if a host has no member installed but still has etcd data from an earlier member. Refuse (the default) reports
+    /// an error that names the member and the cluster that the data belongs to. MoveAside renames the data directory by adding a time
+    /// stamp. Adopt uses the data if its member ID and cluster ID match the member that is being installed. Regardless of this parameter,
+    /// the data is used if the cluster has a unique initial-cluster-token that proves that the data belongs to this member. No data is
+    /// deleted.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }

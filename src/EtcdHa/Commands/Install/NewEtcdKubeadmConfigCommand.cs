@@ -36,8 +36,8 @@ public sealed class NewEtcdKubeadmConfigCommand : MemberCommand
 {
     /// <summary>
     /// Writes only ClusterConfiguration and omits InitConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format
-    /// has a bug (kubernetes/website#31287): kubeadm then uses the name and address of the machine that it runs on. Every member's
-    /// certificates are therefore issued for that one machine (HOST0 in the guide).
+    /// has a bug (kubernetes/website#31287): without InitConfiguration, kubeadm issues every member's certificates for the name and address
+    /// of the machine on which kubeadm runs (HOST0 in the guide).
     /// </summary>
     [Parameter]
     public SwitchParameter ClusterConfigurationOnly { get; set; }

@@ -36,15 +36,18 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
 
     private int _wrong;
 
-    /// <summary>Returns one Boolean instead of rows. It is $true if every host was inspected and every file passes.</summary>
+    /// <summary>
+    /// Returns one Boolean instead of a result for each file. The Boolean is $true if every host was inspected and every file passed its
+    /// checks.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
     private protected override string Activity => "Checking member files";
     private protected override string? Effect => null;
 
-    // Fail if the staging folder does not exist. Without this check, a typo in -StagingPath would go unnoticed, and the hosts' files would
-    // not be compared with their copies in the staging folder.
+    // Fail if the folder in -StagingPath does not exist. Without this check, a mistyped path would make the cmdlet silently skip comparing
+    // the hosts' files with the staging folder.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override async Task RunAsync(

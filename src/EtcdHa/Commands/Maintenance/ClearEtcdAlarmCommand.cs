@@ -34,8 +34,9 @@ public sealed class ClearEtcdAlarmCommand : WholeClusterCommand
     public SwitchParameter Recover { get; set; }
 
     /// <summary>
-    /// The number of most recent revisions that -Recover keeps. Clients that watch or read an older revision must list again; API servers
-    /// do this automatically. Keep fewer revisions if large values are written often.
+    /// The number of most recent etcd revisions to keep when -Recover compacts the database. A client that watches or reads an older
+    /// revision must list its keys again; API servers do this automatically. If clients often write large values, keep fewer revisions to
+    /// free more space.
     /// </summary>
     [Parameter, ValidateRange(0, long.MaxValue)]
     public long KeepRevision { get; set; } = 1000;

@@ -44,13 +44,15 @@ public sealed class OptimizeEtcdDatabaseCommand : ProcedureCommand
     [Parameter, ValidateRange(0, long.MaxValue)]
     public long MinimumFree { get; set; } = 100L << 20;
 
-    /// <summary>Stops each member during its defragmentation. Use this for a database that takes more than a minute.</summary>
+    /// <summary>
+    /// Stops each member while its database is defragmented. Use this switch if defragmenting a database takes more than a minute.
+    /// </summary>
     [Parameter]
     public SwitchParameter Offline { get; set; }
 
     /// <summary>
-    /// The pause after defragmenting one member and before the next. It lets clients that were delayed catch up. Specify a duration such as
-    /// 90s or 5m, or a number of seconds.
+    /// How long to pause between the defragmentation of two members. The pause lets clients finish the requests that defragmentation
+    /// delayed. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(0, 3600)]
     public TimeSpan Pause { get; set; } = TimeSpan.FromSeconds(30);

@@ -31,16 +31,17 @@ namespace EtcdHa.Commands;
 public sealed class RestartEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>
-    /// Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary
-    /// problems to clear.
+    /// Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster does. Even with this switch,
+    /// the cmdlet first waits for temporary cluster problems to clear.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>
-    /// The timeout for each of three waits in a member's restart: until the restart is safe, until the kubelet has started etcd, and until
-    /// the cluster is healthy. If the kubelet delays etcd's start because of earlier crashes (crash back-off), the cmdlet restarts the
-    /// kubelet to end the delay. Restarting the kubelet stops no container. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// The timeout for each wait during a member's restart. The cmdlet waits three times: until the restart is safe, until the kubelet has
+    /// started etcd, and until the cluster is healthy. If the kubelet delays etcd's start because of earlier crashes (CrashLoopBackOff),
+    /// the cmdlet restarts the kubelet to end the delay. Restarting the kubelet stops no container. Specify a duration such as 90s or 5m,
+    /// or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

@@ -9,12 +9,13 @@ namespace EtcdHa.Commands;
 /// <summary>Adds a member to a running cluster, first as a learner and then as a voter.</summary>
 /// <remarks>
 /// <para>The cmdlet prepares the host and starts the member as a learner. A learner does not count toward the quorum, so a failure at this
-/// stage does not affect the cluster. Run the same command again to resume. A learner that never starts is removed again.</para>
-/// <para>The learner is promoted when it lags by at most 1% of the log entries and the cluster is stable. The cmdlet then verifies that all
-/// members have the same data. Running members are not restarted.</para>
+/// stage does not affect the cluster. To resume after a failure, run the same command again. If the learner never starts, the cmdlet
+/// removes it from the cluster.</para>
+/// <para>The learner is promoted when it is at most 1% of the Raft log entries behind and the cluster is stable. The cmdlet then verifies
+/// that all members have the same data. Running members are not restarted.</para>
 /// <para>Add members one at a time until the cluster has 3, 5 or 7. A cluster of 4 tolerates 1 failure, the same as a cluster of 3.</para>
-/// <para>You cannot add a member while another member is down. First replace that member with Repair-EtcdMember, or remove it. etcd 3.3 and
-/// earlier do not support learners and are refused.</para>
+/// <para>You cannot add a member while another member is down. First replace that member with Repair-EtcdMember, or remove it. The cmdlet
+/// refuses clusters that run etcd 3.3 or earlier, because those versions do not support learners.</para>
 /// <para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to
 /// add the member to the API servers.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the

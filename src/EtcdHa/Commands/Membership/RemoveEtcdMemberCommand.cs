@@ -53,8 +53,8 @@ public sealed class RemoveEtcdMemberCommand : ProcedureCommand
     public SwitchParameter FinishUpgrade { get; set; }
 
     /// <summary>
-    /// How long to wait until the removal is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m,
-    /// or a number of seconds.
+    /// How long to wait until the member can be removed safely. The same timeout applies to waiting for a healthy cluster after the
+    /// removal. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

@@ -33,7 +33,7 @@ public sealed class SetEtcdMemberCommand : MembershipCommand
     [Parameter(Mandatory = true, ParameterSetName = nameof(Address)), ValidateNotNullOrEmpty]
     public string? Address { get; set; }
 
-    /// <summary>The new name: an RFC 1123 subdomain in lower case.</summary>
+    /// <summary>The member's new name. It must be a lower-case RFC 1123 subdomain.</summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(NewName)), ValidateNotNullOrEmpty]
     public string? NewName { get; set; }
 

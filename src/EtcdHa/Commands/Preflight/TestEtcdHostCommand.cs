@@ -52,7 +52,9 @@ public sealed class TestEtcdHostCommand : SshCommand
     private const string Rows = "Rows";
     private const string OneBoolean = "Quiet";
 
-    /// <summary>The tool that will generate the manifest. The hosts need kubeadm only if the value is Kubeadm.</summary>
+    /// <summary>
+    /// The tool that will generate the etcd static pod manifest. kubeadm must be installed on the hosts only if you specify <c>Kubeadm</c>.
+    /// </summary>
     [Parameter]
     public EtcdManifestGenerator Generator { get; set; } = EtcdManifestGenerator.Native;
 
@@ -79,7 +81,7 @@ public sealed class TestEtcdHostCommand : SshCommand
     [Parameter(ParameterSetName = Rows)]
     public SwitchParameter Detailed { get; set; }
 
-    /// <summary>Returns one Boolean instead of rows. It is $true if no check found an error.</summary>
+    /// <summary>Returns a single Boolean instead of the individual check results. The value is $true if no check found an error.</summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 

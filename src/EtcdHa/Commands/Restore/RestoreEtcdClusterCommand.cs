@@ -61,7 +61,10 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     [Parameter(Mandatory = true, ParameterSetName = OfSnapshot), ValidateNotNullOrEmpty]
     public string SnapshotPath { get; set; } = "";
 
-    /// <summary>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Also specify the current topology file.</summary>
+    /// <summary>
+    /// The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. You must also specify the cluster's current topology file with
+    /// -Topology.
+    /// </summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfBackup), ValidateNotNull]
     public EtcdBackup? Backup { get; set; }
 
@@ -83,14 +86,16 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     [ArgumentCompleter(typeof(MemberCompleter))]
     public string[] LostMember { get; set; } = [];
 
-    /// <summary>Accepts a file that has no checksum, such as a database copied from a data directory. This is etcdutl's
-    /// --skip-hash-check. A damaged file is still refused.</summary>
+    /// <summary>
+    /// Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's
+    /// --skip-hash-check. A damaged file is still refused.
+    /// </summary>
     [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
     public SwitchParameter SkipHashCheck { get; set; }
 
     /// <summary>
-    /// Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot is considered to belong to another cluster if
-    /// none of the member addresses stored in it is in the topology.
+    /// Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot counts as belonging to another cluster if the
+    /// snapshot and the topology have no member address in common.
     /// </summary>
     [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
     public SwitchParameter AllowForeignSnapshot { get; set; }
@@ -120,7 +125,8 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 
     private protected override void Collect()
     {
-        // The backup's own copy of the topology may be old, and the restore could not record the new cluster ID in the operator's file.
+        // Refuse to restore with the topology that was saved inside the backup; the operator must specify the current topology file. The
+        // saved topology may be outdated. The restore also needs the operator's file, to record the new cluster ID in it.
         if (Backup is not null && ReferenceEquals(Topology, Backup.Topology) && Topology.Path is null)
         {
             throw new EtcdTopologyException(EtcdError.RestoreTopologyRequired, Backup.Path);

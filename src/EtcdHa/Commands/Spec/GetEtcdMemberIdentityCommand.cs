@@ -104,7 +104,7 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
         if (!EtcdIds.AreKnown(topology))
         {
             WriteWarning(
-                $"The member and cluster IDs cannot be calculated, because the topology of {topology} has no initial-cluster-token yet. "
+                $"The member and cluster IDs cannot be calculated, because cluster {topology} has no initial-cluster-token yet. "
                 + "Run New-EtcdKubeadmConfig to create the token.");
         }
 

@@ -213,16 +213,17 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[]? ControlPlane { get; set; }
 
-    /// <summary>The SSH user for hosts whose target does not specify one. The default is the current user.</summary>
+    /// <summary>The SSH user name for every host that has no user name in its own SSH settings. The default is the current user.</summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the current user")]
     public string? SshUser { get; set; }
 
-    /// <summary>The SSH port for hosts whose target does not specify one. The default is 22.</summary>
+    /// <summary>The SSH port for every host that has no port in its own SSH settings. The default is 22.</summary>
     [Parameter, ValidateRange(1, 65535), PSDefaultValue(Help = "22")]
     public int? SshPort { get; set; }
 
     /// <summary>
-    /// The private key files for hosts whose target does not specify any. The default is id_ed25519, id_ecdsa and id_rsa in ~/.ssh.
+    /// The SSH private key files for every host that has no key files in its own SSH settings. The default is id_ed25519, id_ecdsa and
+    /// id_rsa in ~/.ssh.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "~/.ssh/id_ed25519, id_ecdsa, id_rsa")]
     [ArgumentCompleter(typeof(IdentityFileCompleter))]
@@ -248,7 +249,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public string? IdentityAgent { get; set; }
 
     /// <summary>
-    /// The known_hosts files for hosts whose target does not specify any. The default is ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.
+    /// The known_hosts files for every host that has no known_hosts files in its own SSH settings. The default is ~/.ssh/known_hosts and
+    /// /etc/ssh/ssh_known_hosts.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "~/.ssh/known_hosts, /etc/ssh/ssh_known_hosts")]
     public string[]? KnownHostsFile { get; set; }
@@ -258,8 +260,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public EtcdHostKeyPolicy? HostKeyPolicy { get; set; }
 
     /// <summary>
-    /// The time limit to connect and log in, for hosts whose target does not specify one. Specify a duration such as 90s or 5m, or a number
-    /// of seconds.
+    /// The time limit for connecting and logging in over SSH. It applies to every host that has no such limit in its own SSH settings.
+    /// Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter(DontShow = true), Duration, PSDefaultValue(Help = "30s")]
     public TimeSpan? ConnectTimeout { get; set; }

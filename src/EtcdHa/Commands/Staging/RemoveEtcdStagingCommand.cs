@@ -4,14 +4,16 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Removes the private keys and safety snapshots from a staging folder, or all files that EtcdHa wrote there.</summary>
+/// <summary>
+/// Removes the private keys and etcd snapshots from a staging folder. With -All, removes all files that EtcdHa wrote there.
+/// </summary>
 /// <remarks>
 /// <para>By default, the cmdlet removes the members' private keys and the CA key. It keeps the certificates and configurations, so that
-/// Test-EtcdMemberFiles can still compare them.</para>
+/// Test-EtcdMemberFiles can still compare them with the files on the hosts.</para>
 /// <para>The CA key cannot be re-created, and you need it to renew certificates. Use -KeepCaKey, or make sure that you have a copy on the
-/// first host or in secure storage.</para>
-/// <para>The safety snapshots that repairs, upgrades and CA rotations saved are always removed, because they hold every secret of the
-/// cluster. To keep one, move it out of the folder first.</para>
+/// first member's host or in secure storage.</para>
+/// <para>Repairs, upgrades and CA rotations save safety snapshots of etcd in the staging folder. The cmdlet always removes these snapshots,
+/// because they hold every secret of the cluster. To keep a snapshot, move it out of the folder first.</para>
 /// <para>-All also removes the configurations, certificates and topology. Files that EtcdHa did not write are kept.</para>
 /// </remarks>
 /// <example>
@@ -44,7 +46,9 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     [Parameter(ParameterSetName = KeysOnly)]
     public SwitchParameter KeepCaKey { get; set; }
 
-    /// <summary>Removes everything EtcdHa wrote, not only keys.</summary>
+    /// <summary>
+    /// Removes all files that EtcdHa wrote in the staging folder, including the certificates, configurations and topology.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = Everything)]
     public SwitchParameter All { get; set; }
 
@@ -57,8 +61,8 @@ public sealed class RemoveEtcdStagingCommand : PSCmdlet
     {
         this.Attempt(StagingPath, () =>
         {
-            // Only remember the staging folder's path here. Its files are removed later, in EndProcessing, because the previous cmdlet in
-            // the pipeline may still need them to process more members.
+            // Do not remove any files yet; only remember the staging folder's path. The previous cmdlet in the pipeline may still need the
+            // files to process more members. EndProcessing removes them.
             string given = FilePaths.New(this, StagingPath);
             string path = MemberCommand.StagingFolderAt(given);
             if (!_folders.Exists(f => f.Path == path))

@@ -3,11 +3,14 @@ namespace EtcdHa.Commands;
 /// <summary>How a cmdlet uses the staging folder.</summary>
 internal enum StagingUse
 {
-    /// <summary>The cmdlet uses the staging folder for comparisons if the folder exists, and also works without it.</summary>
+    /// <summary>
+    /// The staging folder is optional for the cmdlet. If the folder exists, the cmdlet uses the files in it for comparison only.
+    /// </summary>
     IfPresent,
 
     /// <summary>
-    /// The cmdlet needs the staging folder to read or write files. The folder must therefore not belong to a different cluster.
+    /// The cmdlet requires the staging folder, because it reads or writes files there. A staging folder that belongs to a different cluster
+    /// is rejected.
     /// </summary>
     Needed,
 

@@ -109,8 +109,8 @@ public sealed class ExportEtcdReportCommand : PlanCommand
     public SwitchParameter PassThru { get; set; }
 
     /// <summary>
-    /// The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then includes the plan and the steps of that
-    /// operation.
+    /// The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. If you pass such a result, the exported report also
+    /// includes the plan and the steps of that operation.
     /// </summary>
     [Parameter(Mandatory = true, ValueFromPipeline = true, ParameterSetName = OfRun), ValidateNotNull]
     public EtcdOperation? Run { get; set; }

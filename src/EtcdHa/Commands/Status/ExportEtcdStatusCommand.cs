@@ -62,7 +62,7 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
     [Parameter, Alias("LiteralPath"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
     public string? Path { get; set; }
 
-    /// <summary>Returns the file that was written.</summary>
+    /// <summary>Returns an object for the file that the cmdlet wrote.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 

@@ -34,8 +34,8 @@ public sealed class GetEtcdMemberCommand : ClusterCommand
         ClusterView view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
         if (view.Hosts.Count < cluster.Topology.Members.Count)
         {
-            // Some hosts did not respond to the first query of the cluster, so query the cluster once more. The first query may have
-            // stopped waiting for a host whose SSH login was still in progress.
+            // Query the cluster a second time, because some hosts did not respond to the first query. Their SSH login may still have been
+            // in progress when the first query stopped waiting.
             view = await observer.ObserveAsync(cluster.Topology.Members, cancellationToken);
         }
 

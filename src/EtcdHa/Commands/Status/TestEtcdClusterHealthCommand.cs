@@ -147,7 +147,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     private protected override async Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken)
     {
-        // Objects from the previous cmdlet in the pipeline arrive in the order in which the hosts finished. Sort them in topology order.
+        // Sort the members in the order in which the topology lists them. Piped members can arrive in any order, because the previous
+        // cmdlet outputs each member as soon as its host is done.
         members = [.. members.GroupBy(w => (w.Topology, w.StagingPath))
             .SelectMany(g => g.OrderBy(w => g.Key.Topology.Members.ToList().IndexOf(w.Member)))];
         var direct = new HealthProbe(new EtcdHealthClient(), null, Targets);
@@ -215,9 +216,9 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             ? member.SshTarget ?? new EtcdSshTarget(member.Address, From!.Port, From.UserName)
             : From;
 
-    // Adds a warning to each health result whose cluster ID differs from the expected ID. The expected ID is computed from the topology and
-    // its initial-cluster-token. If EtcdHa generated that token and the cmdlet has no staging folder to read the token from, no warnings
-    // are added.
+    // Adds a warning to each health result that reports an unexpected cluster ID. The expected ID is computed from the topology and its
+    // initial-cluster-token. No warnings are added if the cluster's real token is unknown. That is the case if EtcdHa generated the token
+    // and the cmdlet has no staging folder to read it from.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows

@@ -56,7 +56,7 @@ public sealed class GetEtcdSshHostKeyCommand : AsyncCmdlet
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget[] SshTarget { get; set; } = [];
 
-    /// <summary>The topology, or the path of its file. The cmdlet gets the keys of all members' hosts.</summary>
+    /// <summary>The topology, or the path of a topology file. The cmdlet gets the SSH host keys of every member's host.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfCluster)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
     public EtcdTopology Topology { get; set; } = null!;

@@ -140,8 +140,8 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     public EtcdSshTarget[]? JumpHost { get; set; }
 
     /// <summary>
-    /// Also offers SHA-1, CBC and 3DES, with the lowest priority, for hosts that support nothing stronger. A warning appears if a weak
-    /// algorithm is negotiated.
+    /// Allows the weak SSH algorithms SHA-1, CBC and 3DES, for hosts that support nothing stronger. These algorithms are offered with the
+    /// lowest priority. A warning appears if a connection uses one of them.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowWeakAlgorithms { get; set; }

@@ -61,8 +61,8 @@ public abstract class SshCommand : MemberCommand
     }
 
     /// <summary>
-    /// Returns a description of the change that the cmdlet will make to the hosts of the selected members; null if the cmdlet changes
-    /// nothing. <see cref="Core.Engine.ClusterGuard"/> checks that the described change is safe before the cmdlet starts its work.
+    /// Describes how the cmdlet will change the hosts of the selected members; null if the cmdlet changes nothing. Before the cmdlet starts
+    /// its work, <see cref="Core.Engine.ClusterGuard"/> uses this description to check that the change is safe.
     /// </summary>
     private protected virtual ChangeRequest? ChangeOf(IReadOnlyList<EtcdMember> members) => null;
 
@@ -73,13 +73,15 @@ public abstract class SshCommand : MemberCommand
             : Task.CompletedTask;
 
     /// <summary>
-    /// Returns a connector that opens connections or reuses those of an earlier cmdlet in the pipeline. Use one connector per command, so
-    /// that the user is prompted for each passphrase only once.
+    /// Returns the object that opens this cmdlet's SSH connections. It reuses connections that an earlier cmdlet in the pipeline has
+    /// opened. Call this method only once per cmdlet, so that the user is prompted for each key passphrase only once.
     /// </summary>
     private protected ISshConnector Connector(IPipeline pipeline)
         => _connections!.CreateConnector(hops => SshParameters.Connector(pipeline, hops));
 
-    /// <summary>Returns the verbose message that says whether a connection is opened or reused.</summary>
+    /// <summary>
+    /// Returns a verbose message that says whether the cmdlet opens a new SSH connection to a host or reuses an open one.
+    /// </summary>
     private protected string ConnectionMessage(ResolvedSshTarget target) =>
         _connections!.IsConnected(target) ? $"using the open connection to {target}" : $"connecting to {target.ToPath()}";
 }

@@ -11,8 +11,8 @@ namespace EtcdHa.Commands;
 internal static class SshParameters
 {
     /// <summary>
-    /// Returns the value of a switch parameter, or null if the user did not specify the switch. Null means that the setting from the
-    /// topology applies.
+    /// Returns the value of an SSH-related switch parameter, or null if the user did not specify the switch. For null, the corresponding
+    /// SSH setting of the topology applies.
     /// </summary>
     public static bool? Given(PSCmdlet cmdlet, SwitchParameter value, string name) =>
         cmdlet.MyInvocation.BoundParameters.ContainsKey(name) ? value.IsPresent : null;

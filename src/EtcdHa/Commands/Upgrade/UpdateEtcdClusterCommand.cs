@@ -84,7 +84,8 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     public SwitchParameter Downgrade { get; set; }
 
     /// <summary>
-    /// Keeps the last member on its current etcd version until you run the command again, so that a rollback stays possible.
+    /// Upgrades or downgrades all members except one, so that you can still roll back with -Undo. To finish, run the command again without
+    /// -HoldLast.
     /// </summary>
     [Parameter(ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd)]
     public SwitchParameter HoldLast { get; set; }

@@ -14,7 +14,8 @@ internal static class CertificatesSection
             return Section("certificates", "Certificates", Note("No certificates were found."));
         }
 
-        // Show one table row per distinct CA certificate. If the hosts have different CAs, the extra row makes that obvious.
+        // Group identical CA certificates, so that the report shows one row per CA instead of one row per host. More than one CA row then
+        // reveals that the hosts have different CAs.
         var cas = report.Certificates.Where(IsCa).GroupBy(c => c.Sha256).ToList();
         IEnumerable<Markup> shared =
             cas.Select(g => Certificate(g.First(), "on " + string.Join(", ", g.Select(c => c.Member)), report));

@@ -47,6 +47,7 @@ internal sealed class SshConfig(SshConfigQuery query)
     /// </summary>
     public string HostName => (First("HostName") is { } value ? ExpandHostName(value) : query.Host).ToLowerInvariant();
 
+    /// <summary>Returns the first value that ssh_config gives a keyword for this host; null if the keyword is not set.</summary>
     /// <param name="keyword">The keyword, spelled as in ssh_config(5).</param>
     public SshConfigValue? First(string keyword) => All(keyword) is [var first, ..] ? first : null;
 

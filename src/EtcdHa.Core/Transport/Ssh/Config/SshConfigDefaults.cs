@@ -100,7 +100,8 @@ internal sealed class SshConfigDefaults(SshConfig config)
             Refuse(found, "ProxyCommand");
         }
 
-        // KnownHostsCommand cannot be ignored, because ssh treats the keys that the command prints like known_hosts entries.
+        // Report an error if ssh_config sets KnownHostsCommand, which EtcdHa does not support. ssh treats that command's output as
+        // additional known_hosts entries, so ignoring the setting could make EtcdHa trust different host keys than ssh does.
         Refuse(found, "KnownHostsCommand");
         return new SshConfigDefaults(found);
     }

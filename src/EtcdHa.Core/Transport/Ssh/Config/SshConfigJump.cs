@@ -1,12 +1,16 @@
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>Reads the value of ProxyJump (readconf.c, parse_jump).</summary>
+/// <summary>
+/// Parses the ProxyJump option of an OpenSSH configuration file, following the function parse_jump in OpenSSH's readconf.c.
+/// </summary>
 internal static class SshConfigJump
 {
     public const string Form = "[user@]host[:port], separated by commas";
     private const string Scheme = "ssh://";
 
-    /// <returns>The jump hosts in connection order; empty for <c>none</c>; null if the text is not a valid list of jump hosts.</returns>
+    /// <summary>Parses the value of OpenSSH's ProxyJump option.</summary>
+    /// <returns>The jump hosts in connection order. The list is empty if the value is <c>none</c>, and null if the value is
+    /// invalid.</returns>
     public static IReadOnlyList<EtcdSshTarget>? Parse(string text)
     {
         if (text.Equals("none", StringComparison.OrdinalIgnoreCase))

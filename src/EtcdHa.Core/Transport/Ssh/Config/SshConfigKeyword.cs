@@ -7,20 +7,21 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 /// <param name="Form">A description of a valid argument, for error messages.</param>
 internal sealed record SshConfigKeyword(string Name, string Form, Func<string, bool> IsValid)
 {
-    // Time units in seconds (sshd_config(5), TIME FORMATS).
+    // The number of seconds in each time unit that an ssh_config duration can use (see TIME FORMATS in sshd_config(5)).
     private static readonly Dictionary<char, long> Units = new() { ['s'] = 1, ['m'] = 60, ['h'] = 3600, ['d'] = 86400, ['w'] = 604800 };
 
     private static readonly Dictionary<string, SshConfigKeyword> All = Table();
 
-    /// <summary>Whether every occurrence of the keyword takes effect, not only the first.</summary>
+    /// <summary>Whether every ssh_config line with this keyword takes effect. For other keywords, only the first line counts.</summary>
     public bool Accumulates => Name is "IdentityFile" or "CertificateFile";
 
-    /// <summary>Whether the keyword accepts several arguments on one line.</summary>
+    /// <summary>Whether this ssh_config keyword accepts several arguments on one line.</summary>
     public bool TakesSeveral => Name is "UserKnownHostsFile" or "GlobalKnownHostsFile";
 
     /// <summary>Whether this ssh_config keyword takes the rest of its line as a single argument, without splitting it into words.</summary>
     public bool TakesRest => Name is "ProxyJump" or "ProxyCommand" or "KnownHostsCommand";
 
+    /// <summary>Looks up an ssh_config keyword by name.</summary>
     /// <param name="keyword">The keyword in lower case.</param>
     /// <returns>The keyword's definition; null if EtcdHa does not use the keyword.</returns>
     public static SshConfigKeyword? Find(string keyword) => All.GetValueOrDefault(keyword);
@@ -80,8 +81,8 @@ internal sealed record SshConfigKeyword(string Name, string Form, Func<string, b
             new("IdentitiesOnly", "yes or no", text => flags.Contains(text, StringComparer.OrdinalIgnoreCase)),
             new("HashKnownHosts", "yes or no", text => flags.Contains(text, StringComparer.OrdinalIgnoreCase)),
             new("StrictHostKeyChecking", "yes, accept-new, ask or no", text => checking.Contains(text, StringComparer.OrdinalIgnoreCase)),
-            new("ConnectTimeout", "a time of at most 24 days, such as 30 or 1m30s", text => Time(text) is not null),
-            new("ServerAliveInterval", "a time of at most 24 days, such as 30 or 1m30s", text => Time(text) is not null),
+            new("ConnectTimeout", "a time of at most 24 days, such as 30 (seconds) or 1m30s", text => Time(text) is not null),
+            new("ServerAliveInterval", "a time of at most 24 days, such as 30 (seconds) or 1m30s", text => Time(text) is not null),
         ];
         return all.ToDictionary(keyword => keyword.Name.ToLowerInvariant());
     }

@@ -27,7 +27,7 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
         string keyword = end < 0 ? line : line[..end];
         string rest = end < 0 ? "" : line[end..].TrimStart(Blank);
 
-        // A single = may separate the keyword from its argument.
+        // Skip an equals sign after the keyword, because ssh_config allows both "Keyword value" and "Keyword=value".
         rest = rest.StartsWith('=') ? rest[1..].TrimStart(Blank) : rest;
         return keyword.Length == 0 ? throw new FormatException("the line does not begin with a keyword")
             : rest.Length == 0 ? throw new FormatException($"the keyword {keyword} has no argument")
@@ -45,7 +45,7 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
                 i++;
             }
 
-            // A # starts a comment only at the beginning of a word.
+            // Stop at the end of the line or at a comment. In ssh_config, "#" starts a comment only at the beginning of a word.
             if (i == text.Length || text[i] == '#')
             {
                 return words;

@@ -36,9 +36,10 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     private bool _isFinalPass;
     private bool _wantsFinalPass;
 
-    /// <param name="path">The ssh_config file. A missing file sets nothing.</param>
-    /// <param name="systemPath">The system-wide file, which ssh reads after <c>~/.ssh/config</c>. Null if the user named a file, because
-    /// only that file is then read.</param>
+    /// <summary>Reads the ssh_config settings that apply to one host.</summary>
+    /// <param name="path">The path of the ssh_config file. A missing file is treated as empty.</param>
+    /// <param name="systemPath">The path of the system-wide ssh_config, which ssh reads after <c>~/.ssh/config</c>. Pass null if the user
+    /// specified a configuration file, because ssh then reads only that file.</param>
     /// <returns>The settings, and notices about skipped lines.</returns>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a line is malformed; <c>SshConfigMatchUnsupported</c>: a relevant
     /// line is in a Match block that EtcdHa cannot evaluate; <c>SshConfigUnreadable</c> or <c>SshConfigWritableByOthers</c> for any of the

@@ -29,11 +29,13 @@ internal sealed record SshEnvironment(
     /// <summary>The SSH agent to use if neither a setting nor <c>SSH_AUTH_SOCK</c> names an agent; null for no agent.</summary>
     public string? DefaultAgent { get; init; }
 
-    /// <summary>Access to the ssh_config files; null to read no ssh_config.</summary>
+    /// <summary>The object that reads ssh_config files. If null, no ssh_config file is read.</summary>
     internal ISshConfigFiles? ConfigFiles { get; init; }
 
-    /// <returns>The environment with OpenSSH's default paths: <c>/etc/ssh/ssh_known_hosts</c>, or <c>%ProgramData%\ssh\ssh_known_hosts</c>
-    /// on Windows.</returns>
+    /// <summary>
+    /// Returns the SSH defaults of the current user on this workstation. The system-wide known_hosts file has OpenSSH's default path:
+    /// <c>/etc/ssh/ssh_known_hosts</c>, or <c>%ProgramData%\ssh\ssh_known_hosts</c> on Windows.
+    /// </summary>
     public static SshEnvironment Current()
     {
         string system = OperatingSystem.IsWindows()

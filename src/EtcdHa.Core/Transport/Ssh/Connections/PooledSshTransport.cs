@@ -39,8 +39,8 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
         }
         catch (Exception e) when (e is OperationCanceledException or EtcdSshException { Id: EtcdError.SshConnectionLost })
         {
-            // The remote command was cancelled or lost its connection, so the host may be hung. Do not reuse this SSH connection: on a hung
-            // host, an attempt to connect again fails sooner than another command on the old connection.
+            // The remote command was cancelled or lost its connection, so the host may be hung. Mark this SSH connection so that it is not
+            // reused. If the host is hung, opening a new connection fails quickly, whereas a command on this connection would wait longer.
             _isDoubtful = true;
             throw;
         }

@@ -4,9 +4,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
 /// <summary>
-/// Retries a connection that the host closed before sending its SSH banner. sshd does that while too many other logins are pending
-/// (sshd_config(5), MaxStartups), and nothing has run at that point. The delays double and have random jitter, so connections that were
-/// refused together do not retry together. Longer delays apply if sshd has temporarily blocked the client address (PerSourcePenalties).
+/// Retries an SSH connection that the host closed before sending its SSH banner. sshd closes connections in this way while too many other
+/// logins are pending (sshd_config(5), MaxStartups). Retrying is safe, because no command has run yet. The delay between attempts doubles
+/// each time and has random jitter, so that parallel connections do not retry at the same moment. Longer delays apply if sshd has
+/// temporarily blocked the workstation's address (PerSourcePenalties).
 /// </summary>
 internal sealed class RetryingSshConnector(
     ISshConnector connector, Func<TimeSpan, CancellationToken, Task>? wait = null, SshConnectionLog? log = null) : ISshConnector
@@ -21,7 +22,7 @@ internal sealed class RetryingSshConnector(
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
     // The delays between connection attempts while sshd blocks the workstation's address (sshd_config, PerSourcePenalties). Such a block
-    // usually lasts a little over 15 seconds. Random jitter can halve each delay, and the delays still add up to more than that.
+    // usually lasts a little over 15 seconds. The delays together outlast the block, even if random jitter halves each delay.
     private static readonly TimeSpan[] RateLimitDelays = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(20)];
 
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)

@@ -4,7 +4,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
 /// <summary>
-/// Keeps one shared connection per target. The first request opens the connection, and a broken connection is replaced at the next request.
+/// Keeps one shared SSH connection for each SSH target. A connection is opened when a caller first asks for it. A broken connection is
+/// replaced when the next caller asks for it.
 /// </summary>
 /// <param name="keepsIdle">Whether an unused connection stays open for later requests.</param>
 internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable

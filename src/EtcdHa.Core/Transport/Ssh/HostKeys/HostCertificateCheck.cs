@@ -15,15 +15,16 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
     public const string InvalidSignature =
         "either the CA's signature on the host certificate or the host's signature in the SSH handshake is invalid";
 
-    // OpenSSH's CASignatureAlgorithms, except the hardware token algorithms, which SSH.NET cannot verify.
+    // The algorithms with which a CA may sign an SSH host certificate. The list is OpenSSH's CASignatureAlgorithms without the algorithms
+    // for hardware tokens, because SSH.NET cannot verify those signatures.
     private static readonly string[] SignatureAlgorithms =
         ["ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "rsa-sha2-512", "rsa-sha2-256"];
 
     public SshCertificate? Presented { get; private set; }
 
     /// <summary>
-    /// Whether known_hosts trusts or revokes the certificate's CA. The status is Unknown if the CA is not listed, or if the certificate has
-    /// no acceptable signature from that CA.
+    /// The result of looking up the CA of the SSH host certificate in known_hosts: trusted, revoked or unknown. The result is unknown if
+    /// known_hosts does not list the CA, or if the certificate has no acceptable signature from that CA.
     /// </summary>
     public HostKeyVerdict Ca { get; private set; } = new(HostKeyStatus.Unknown, null);
 

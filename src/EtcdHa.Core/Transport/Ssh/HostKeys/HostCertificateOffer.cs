@@ -14,7 +14,8 @@ internal static class HostCertificateOffer
     /// the public key inside it is checked like a plain host key. The host must still prove that it holds the private key.
     /// </summary>
     /// <param name="connection">The connection to be opened. Its plain host key algorithms must already be set.</param>
-    /// <param name="counts">Evaluates a certificate before any signature is verified. Throws to reject the host.</param>
+    /// <param name="counts">Decides whether to accept the host's certificate, before any signature is verified. Returns false to reject
+    /// only the certificate, and throws to reject the host.</param>
     public static void Add(ConnectionInfo connection, ResolvedSshTarget target, Func<SshCertificate, bool> counts)
     {
         Dictionary<string, Func<byte[], KeyHostAlgorithm>> plain = connection.HostKeyAlgorithms

@@ -117,8 +117,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
         else if (verdict.Status == HostKeyStatus.Unknown && target.HostKeyPolicy == EtcdHostKeyPolicy.AcceptNew)
         {
-            // The AcceptNew policy trusts only hosts that known_hosts does not cover yet. If known_hosts lists the CA of the host's
-            // certificate, the host is covered. Reject that host, because its certificate is invalid.
+            // Reject a host that presents an invalid certificate from a CA that known_hosts trusts. The AcceptNew policy accepts only
+            // unknown hosts, and a host counts as known if known_hosts lists its CA.
             if (_certificate is { Presented: { } bad, Ca.Status: HostKeyStatus.Trusted })
             {
                 throw Invalid(bad, _certificate.Problem!);

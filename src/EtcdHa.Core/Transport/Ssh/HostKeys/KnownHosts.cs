@@ -6,7 +6,9 @@ internal enum HostKeyStatus
     Trusted,
     Unknown,
 
-    /// <summary>known_hosts lists only other keys for the host, of any key type.</summary>
+    /// <summary>
+    /// known_hosts has keys for the host, but the key that the host presented is not among them. The listed keys may be of any key type.
+    /// </summary>
     Changed,
     Revoked,
 }
@@ -37,8 +39,8 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
     }
 
     /// <summary>
-    /// Checks the CA of a certificate. The result is Trusted if an <c>@cert-authority</c> line lists the CA, and Revoked if the CA or the
-    /// certified key is revoked.
+    /// Looks up the CA that signed an SSH host certificate in known_hosts. The result is Trusted if an <c>@cert-authority</c> line lists
+    /// the CA. The result is Revoked if known_hosts revokes the CA or the host key in the certificate.
     /// </summary>
     public HostKeyVerdict CheckCa(KnownHostsName name, SshCertificate certificate)
     {
@@ -46,13 +48,16 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
         return verdict.Status == HostKeyStatus.Unknown && name.WithoutPort is { } plain ? CheckCa(plain, certificate) : verdict;
     }
 
-    /// <summary>Whether known_hosts lists a CA for a host. A certificate is requested only from such hosts.</summary>
+    /// <summary>
+    /// Checks whether known_hosts lists an SSH CA for a host. EtcdHa asks a host for its SSH host certificate only if such a CA is listed.
+    /// </summary>
     public bool HasCa(KnownHostsName name) => Files.SelectMany(file => file.Entries).Any(entry =>
         entry.Marker == KnownHostsMarker.CertificateAuthority
         && (entry.Matches(name.Text) || (name.WithoutPort is { } plain && entry.Matches(plain))));
 
     /// <summary>
-    /// Returns the types of a host's known plain keys. Algorithm negotiation prefers these types, so that the host presents a known key.
+    /// Returns the types of the keys that known_hosts lists for a host, not counting CA keys. EtcdHa prefers these key types in the SSH
+    /// handshake, so that the host presents a key that can be verified against known_hosts.
     /// </summary>
     public IReadOnlySet<string> KnownTypes(KnownHostsName name)
     {

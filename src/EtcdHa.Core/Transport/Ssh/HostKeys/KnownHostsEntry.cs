@@ -12,7 +12,7 @@ internal enum KnownHostsMarker
     /// <summary><c>@cert-authority</c>: the key is a CA that signs host certificates, not a host key.</summary>
     CertificateAuthority,
 
-    /// <summary><c>@revoked</c>: the key must never be accepted.</summary>
+    /// <summary>The known_hosts line starts with <c>@revoked</c>, so the key on that line must never be accepted.</summary>
     Revoked,
 }
 
@@ -21,7 +21,7 @@ internal enum KnownHostsMarker
 /// <param name="Hosts">The host field as written: patterns joined by commas, or one hashed name.</param>
 internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker Marker, string Hosts, SshHostKey Key)
 {
-    // OpenSSH's only format for hashed names: HMAC-SHA1 of the name, with the salt as the key.
+    // The prefix of a hashed host name in known_hosts. OpenSSH supports only one hash: HMAC-SHA1 of the host name, with a salt as the key.
     private const string HashPrefix = "|1|";
 
     // The maximum length of one host pattern in a known_hosts line. If any pattern of a line is longer, OpenSSH treats the whole line as
@@ -90,9 +90,9 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    // Parses the key field of a known_hosts line. The field may hold an SSH certificate instead of a plain public key. On a @revoked line,
-    // the method returns the public key inside the certificate, so that this key is revoked. On any other line, the method returns the
-    // whole certificate, which never equals a plain key. A host that presents a plain key is then reported as having a changed host key.
+    // Parses the key field of a known_hosts line. The field normally holds a public key, but may hold an SSH certificate. If a @revoked
+    // line holds a certificate, the public key inside the certificate is returned, so that this key counts as revoked. If any other line
+    // holds a certificate, the whole certificate is returned. It never matches a host's public key, so that key is reported as changed.
     private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64) =>
         SshHostKey.FromText(type, base64) is { } key ? key
         : SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type

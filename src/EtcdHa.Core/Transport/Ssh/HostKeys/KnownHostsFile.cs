@@ -40,7 +40,8 @@ internal sealed record KnownHostsFile(string Path, IReadOnlyList<KnownHostsEntry
         return new KnownHostsFile(path, entries);
     }
 
-    // Yields the lines one at a time, so that the lines of a large file are not all in memory at once.
+    // Splits a file's text into lines. The lines are returned one at a time, so that the lines of a large file are not all in memory at
+    // once.
     private static IEnumerable<string> Lines(string text)
     {
         for (int start = 0; start < text.Length;)

@@ -40,7 +40,8 @@ internal sealed record SshCertificate(
 
     public static bool IsCertificate(string type) => type.EndsWith(SshAlgorithms.CertificateSuffix, StringComparison.Ordinal);
 
-    /// <returns>The certificate; null unless the bytes are exactly one complete certificate.</returns>
+    /// <summary>Parses an OpenSSH certificate in SSH wire format.</summary>
+    /// <returns>The certificate, or null if the bytes are not exactly one complete certificate.</returns>
     public static SshCertificate? FromBlob(ReadOnlySpan<byte> blob)
     {
         SshWireReader reader = new(blob);

@@ -48,8 +48,8 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
         string digits = string.Concat(base64.Where(c => !IsWhiteSpace(c)));
         byte[] blob = new byte[digits.Length];
 
-        // Re-encode the bytes and require the same base64 text. .NET accepts base64 whose unused trailing bits are set, but OpenSSH rejects
-        // such a key.
+        // Accept the base64 text only if encoding the decoded bytes gives the same text again. This rejects text whose unused trailing bits
+        // are not zero. .NET would accept such text, but OpenSSH rejects it in a host key.
         return Convert.TryFromBase64String(digits, blob, out int length) && Convert.ToBase64String(blob, 0, length) == digits
             ? blob[..length]
             : null;

@@ -23,7 +23,7 @@ internal ref struct SshWireReader(ReadOnlySpan<byte> bytes)
         return wire;
     }
 
-    /// <summary>Reads a wire-format string as text, with one character per byte.</summary>
+    /// <summary>Reads a string in SSH wire format, and decodes each byte as one character (Latin-1).</summary>
     public bool TryReadText(out string text)
     {
         bool isRead = TryReadString(out ReadOnlySpan<byte> bytes);

@@ -30,7 +30,10 @@ internal sealed class LoopbackProxy : IDisposable
 
     public int Port { get; }
 
-    /// <summary>The single-use password, which is random for every proxy.</summary>
+    /// <summary>
+    /// The password that a client must send to use this proxy. Each proxy generates its own random password, which works for only one
+    /// connection.
+    /// </summary>
     public string Password { get; } = Convert.ToHexString(RandomNumberGenerator.GetBytes(16));
 
     /// <summary>

@@ -118,7 +118,8 @@ internal sealed class SshDirectChannel : Stream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // Copy the buffer: after a cancellation, the caller may reuse it while it is still being sent.
+        // Send a copy of the caller's buffer. If the write is cancelled, the caller may reuse its buffer while a background thread is still
+        // sending the data.
         byte[] bytes = buffer.ToArray();
         await Blocking.Run(() => Write(bytes, 0, bytes.Length)).WaitAsync(cancellationToken);
     }
@@ -327,7 +328,7 @@ internal sealed class SshDirectChannel : Stream
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The SSH connection was lost, so mark this forwarding channel as ended too.
+            // The SSH connection was lost, so mark this TCP forwarding channel, which used that connection, as ended.
             End();
         }
     }

@@ -74,7 +74,8 @@ internal sealed class SshJumps(ISshConnector hops)
         }
         catch (Exception e) when (e is IOException or SocketException or EtcdSshException or OperationCanceledException)
         {
-            // Ignore the read error and continue with the bytes that were received so far, unless the caller cancelled.
+            // Reading from the host failed. If the caller cancelled, throw. In all other cases, ignore the error and use the bytes received
+            // so far.
             cancellationToken.ThrowIfCancellationRequested();
         }
 

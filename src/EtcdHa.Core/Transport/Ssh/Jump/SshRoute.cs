@@ -7,12 +7,12 @@ using Renci.SshNet;
 namespace EtcdHa.Core.Transport.Ssh.Jump;
 
 /// <summary>
-/// The route of one SSH connection through jump hosts: a forwarded stream from the last jump host to the target, and the loopback proxy
-/// that connects SSH.NET to that stream.
+/// Carries one SSH connection through jump hosts. The last jump host forwards a stream to the target host. SSH.NET connects to that stream
+/// through a proxy on the workstation's loopback interface.
 /// </summary>
 internal sealed class SshRoute : IAsyncDisposable
 {
-    // After one side of the relayed connection closes, the bytes that it already sent are still forwarded to the other side for this long.
+    // How long the relay through a jump host keeps forwarding the remaining bytes after one end of the SSH connection has closed.
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
     private readonly ISshTransport _hop;

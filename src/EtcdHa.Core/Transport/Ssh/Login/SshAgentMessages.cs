@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// </summary>
 internal static class SshAgentMessages
 {
-    /// <summary>The longest message either side may send, in bytes (ssh-agent.c, AGENT_MAX_LEN).</summary>
+    /// <summary>The maximum length, in bytes, of a message to or from the ssh-agent (OpenSSH's ssh-agent.c, AGENT_MAX_LEN).</summary>
     public const int MaximumLength = 256 << 10;
 
     /// <summary>The maximum number of keys that an agent may list (authfd.c, MAX_AGENT_IDENTITIES).</summary>
@@ -27,8 +27,11 @@ internal static class SshAgentMessages
     /// <summary>Builds the request that lists the agent's keys, without the length prefix.</summary>
     public static byte[] List() => [RequestIdentities];
 
-    /// <summary>Builds a signature request, without the length prefix.</summary>
-    /// <param name="flags">2 for RSA with SHA-256, 4 for RSA with SHA-512, 0 for the key type's default signature.</param>
+    /// <summary>
+    /// Builds the message that asks the ssh-agent to sign data. The message does not include the protocol's length prefix.
+    /// </summary>
+    /// <param name="flags">Selects the signature algorithm: 2 for RSA with SHA-256, 4 for RSA with SHA-512, 0 for the key type's
+    /// default.</param>
     public static byte[] Sign(ReadOnlySpan<byte> blob, ReadOnlySpan<byte> data, byte flags) =>
         [SignRequest, .. SshWireReader.EncodeString(blob), .. SshWireReader.EncodeString(data), 0, 0, 0, flags];
 
@@ -92,7 +95,8 @@ internal static class SshAgentMessages
         : answer[0] == Failure ? throw new FormatException("the ssh-agent refused the request")
         : throw new FormatException("the response is not a valid ssh-agent message");
 
-    // A key comment is untrusted text, so reduce it to one line without control characters.
+    // Decodes the comment of a key in the ssh-agent. The comment is untrusted text, so it is reduced to one line without control
+    // characters.
     private static string Comment(ReadOnlySpan<byte> bytes) =>
         SshErrors.Sanitize(Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaximumComment)]));
 }

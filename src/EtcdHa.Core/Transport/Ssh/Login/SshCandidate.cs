@@ -21,7 +21,8 @@ internal abstract class SshSigner
 }
 
 /// <summary>
-/// Signs with a key from a file. For an encrypted key, the user is prompted only after the host has accepted the public key.
+/// Signs an SSH login request with a private key from a file. If the key is encrypted, the user is asked for its passphrase only after the
+/// host has accepted the public key.
 /// </summary>
 internal sealed class SshFileSigner(SshIdentityFile file) : SshSigner
 {

@@ -83,7 +83,7 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 
     private sealed class Entry
     {
-        // The semaphore needs no disposal, because its wait handle is never used.
+        // This semaphore does not need to be disposed of, because its AvailableWaitHandle property is never used.
         public SemaphoreSlim Turn { get; } = new(1);
 
         public SshIdentityFile? File { get; set; }

@@ -38,7 +38,7 @@ internal sealed class SshLogin : IDisposable
     /// <summary>Whether neither a key nor a password is available for this SSH login.</summary>
     public bool IsEmpty => _nothing is not null;
 
-    /// <summary>The errors that explain why key files or certificates were skipped.</summary>
+    /// <summary>The errors that explain why some private key files or SSH certificates could not be used for this SSH login.</summary>
     public IReadOnlyList<EtcdSshAuthenticationException> Skipped { get; }
 
     /// <summary>
@@ -68,9 +68,9 @@ internal sealed class SshLogin : IDisposable
         _nothing?.Dispose();
     }
 
-    // Lists the keys to offer for an SSH login, each with a signature algorithm. RSA keys are offered with SHA-512 first, which every sshd
-    // since 7.2 accepts. They are offered again with SHA-256 only if that stays within sshd's limit on login attempts, because each offer
-    // counts as an attempt.
+    // Lists the keys to offer for an SSH login, each with a signature algorithm. RSA keys are first offered with SHA-512, which every sshd
+    // since 7.2 accepts. Each offer counts toward sshd's limit on login attempts. RSA keys are therefore offered a second time, with
+    // SHA-256, only if the total number of offers stays within that limit.
     private static IEnumerable<SshLoginKey> Offers(IReadOnlyList<SshCandidate> candidates, bool allowWeak)
     {
         SshCandidate[] rsa = [.. candidates.Where(candidate => candidate.Key.Type == SshAlgorithms.RsaKey)];

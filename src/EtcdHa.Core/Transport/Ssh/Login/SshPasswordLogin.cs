@@ -46,8 +46,8 @@ internal sealed partial class SshPasswordLogin : IDisposable
         SecretText.Zero(_text);
     }
 
-    // Whether the password has already been sent in response to a prompt. It is sent only once, and only if the server shows a single
-    // prompt with hidden input.
+    // Whether the SSH password has already been sent in response to a keyboard-interactive prompt. The password is sent only once, and only
+    // if the server shows a single prompt with hidden input.
     private bool _isAnswered;
 
     private void Answer(AuthenticationPromptEventArgs e)

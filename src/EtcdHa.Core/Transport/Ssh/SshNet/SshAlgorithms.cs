@@ -8,8 +8,8 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// </summary>
 internal static class SshAlgorithms
 {
-    // The following lists name the SSH algorithms that EtcdHa treats as weak. The sources are RFC 9142 (SHA-1 key exchange) and the OpenSSH
-    // 7.6 to 8.8 release notes (CBC, 3DES, SHA-1 signatures). Diffie-Hellman group 1 is also weak because it has only 1024 bits.
+    // The next lists name the SSH algorithms that EtcdHa treats as weak. SHA-1 key exchange is weak according to RFC 9142. CBC, 3DES and
+    // SHA-1 signatures are weak according to the release notes of OpenSSH 7.6 to 8.8. Diffie-Hellman group 1 has only 1024 bits.
     private static readonly string[] KeyExchanges =
         ["diffie-hellman-group-exchange-sha1", "diffie-hellman-group14-sha1", "diffie-hellman-group1-sha1"];
 
@@ -19,16 +19,22 @@ internal static class SshAlgorithms
     // of them.
     private static readonly string[] Macs = ["hmac-sha1", "hmac-sha1-etm@openssh.com", "hmac-sha1-96", "hmac-md5", "hmac-md5-96"];
 
-    /// <summary>The RSA signature algorithm with SHA-1, for host keys and logins. By default, RSA keys sign with SHA-2 instead.</summary>
+    /// <summary>
+    /// The SSH name of the RSA signature algorithm that uses SHA-1. By default, EtcdHa uses the SHA-2 variants instead, both for host keys
+    /// and for logins.
+    /// </summary>
     public const string RsaSha1 = "ssh-rsa";
 
     public const string RsaSha256 = "rsa-sha2-256";
     public const string RsaSha512 = "rsa-sha2-512";
 
-    /// <summary>The key type of every RSA key, regardless of the signature hash.</summary>
+    /// <summary>The SSH key type name of RSA keys. The name is the same whether the key signs with SHA-1 or SHA-2.</summary>
     public const string RsaKey = "ssh-rsa";
 
-    /// <summary>The suffix that turns a plain key's algorithm name into the certificate's algorithm name.</summary>
+    /// <summary>
+    /// The suffix of SSH certificate algorithm names. For example, the certificate algorithm for ssh-ed25519 keys is
+    /// ssh-ed25519-cert-v01@openssh.com.
+    /// </summary>
     public const string CertificateSuffix = "-cert-v01@openssh.com";
 
     // The SSH ciphers to offer first. They are preferred because they use authenticated encryption, which needs no separate MAC algorithm.
@@ -51,19 +57,19 @@ internal static class SshAlgorithms
         Prefer(connection.Encryptions, PreferredCiphers);
         Prefer(connection.HmacAlgorithms, PreferredMacs);
 
-        // Remove SSH.NET's host certificate algorithms. They check a certificate's signature and dates, but not whether its CA is trusted
-        // for this host. See HostCertificateOffer.
+        // Remove SSH.NET's built-in algorithms for SSH host certificates, because they are unsafe. They check a certificate's signature and
+        // dates, but not whether the certificate's CA is trusted for this host. See HostCertificateOffer.
         IEnumerable<string> certificates = connection.HostKeyAlgorithms.Keys.Where(HostKeys.SshCertificate.IsCertificate);
         RemoveOrDemote(connection.HostKeyAlgorithms, certificates, allowWeak: false);
         RemoveOrDemote(connection.HostKeyAlgorithms, [RsaSha1], allowWeak);
         Prefer(connection.HostKeyAlgorithms, [.. connection.HostKeyAlgorithms.Keys.Where(name => knownTypes.Contains(KeyType(name)))]);
     }
 
-    /// <summary>Removes all host key algorithms except the named ones.</summary>
+    /// <summary>Makes an SSH connection offer only the host key algorithms in <paramref name="names"/>.</summary>
     public static void OfferHostKeys(ConnectionInfo connection, string[] names) =>
         RemoveOrDemote(connection.HostKeyAlgorithms, connection.HostKeyAlgorithms.Keys.Except(names), allowWeak: false);
 
-    /// <summary>Describes the algorithms that the client and the host negotiated.</summary>
+    /// <summary>Returns a comma-separated list of the algorithms that an SSH connection has negotiated.</summary>
     public static string Negotiated(ConnectionInfo connection) => string.Join(", ", Named(connection, name => name.Length > 0));
 
     /// <summary>Lists the weak algorithms that an SSH connection has negotiated.</summary>

@@ -5,14 +5,14 @@ using Renci.SshNet.Messages.Connection;
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
 /// <summary>
-/// Wraps a remote command of SSH.NET, and ensures that the client sends no data, EOF or signal on the command's channel after
-/// SSH_MSG_CHANNEL_CLOSE. sshd frees the channel when it receives the close message. If another message follows, sshd either ends the whole
-/// connection or applies the message to a new channel with the same number.
+/// Wraps an SSH.NET remote command, and prevents the SSH client from sending anything on the command's channel after SSH_MSG_CHANNEL_CLOSE.
+/// sshd frees a channel when it receives that close message. If data, an EOF or a signal arrives later, sshd either ends the whole
+/// connection or applies the late message to a new channel with the same number.
 /// </summary>
 /// <remarks>
-/// SSH.NET can send such a late message, because it does not hold its lock between checking that a channel is open and sending. SSH.NET
-/// closes a channel when the host closes it, and when the command is disposed. In both cases, this class first waits for any send in
-/// progress, and then blocks further messages.
+/// Without this class, SSH.NET can send a late message: it checks that the channel is open and then sends, without holding its lock in
+/// between. SSH.NET closes a channel when the host closes it or when the command is disposed. In both cases, this class first waits for any
+/// send in progress to finish, and then blocks all further sends.
 /// </remarks>
 internal sealed class SshChannelGuard : IDisposable
 {
@@ -24,10 +24,12 @@ internal sealed class SshChannelGuard : IDisposable
     private long _window;
     private bool _isClosed;
 
-    /// <exception cref="SshConnectionException">The client is not connected.</exception>
+    /// <summary>Creates a remote command on an SSH connection, and starts to guard the command's SSH channel.</summary>
+    /// <exception cref="SshConnectionException">The SSH client is not connected.</exception>
     public SshChannelGuard(SshClient client, string commandText)
     {
-        // Subscribe to the session's events before creating the command, so that this class's handlers run before SSH.NET's own handlers.
+        // Subscribe to the SSH session's channel events before creating the remote command. This order makes the event handlers of this
+        // class run before the handlers that SSH.NET registers for the command.
         _session = SshNetInternals.SessionOf(client) ?? throw new SshConnectionException("The client is not connected.");
         _session.ChannelOpenConfirmationReceived += OnOpened;
         _session.ChannelWindowAdjustReceived += OnWindow;
@@ -61,8 +63,8 @@ internal sealed class SshChannelGuard : IDisposable
     /// </summary>
     public void Write(Stream input, ReadOnlyMemory<byte> data)
     {
-        // Wait for room in the SSH flow control window before taking the send lock. Otherwise, SSH.NET would wait for room while the lock
-        // is held, and the channel could not be closed during that wait.
+        // Wait until the SSH flow control window has room for the data, and only then take the lock that guards sending. If the window were
+        // full, SSH.NET would block while that lock is held, and the SSH channel could not be closed in the meantime.
         while (TakeWindow(data.Length) is > 0 and int size)
         {
             Send(() => input.Write(data.Span[..size]));
@@ -70,7 +72,7 @@ internal sealed class SshChannelGuard : IDisposable
         }
     }
 
-    /// <summary>Waits until any message in progress has been sent, and blocks all further messages.</summary>
+    /// <summary>Stops all sending on the SSH channel. If a message is being sent right now, waits for that message first.</summary>
     public void StopSending()
     {
         lock (_sending)
@@ -83,7 +85,7 @@ internal sealed class SshChannelGuard : IDisposable
         }
     }
 
-    /// <summary>Closes the channel and disposes the command.</summary>
+    /// <summary>Closes the SSH channel, and disposes of the SSH.NET remote command that uses it.</summary>
     public void Dispose()
     {
         StopSending();

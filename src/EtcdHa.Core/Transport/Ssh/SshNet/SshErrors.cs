@@ -135,7 +135,8 @@ internal static class SshErrors
     private static string EndPoint(ResolvedSshTarget target) => EndPoint(target.HostName, target.Port);
 
     /// <summary>
-    /// Sanitizes text from a peer, a file or an agent for use in a message: one line, no control characters, at most 300 characters.
+    /// Makes text from an SSH server, a file or an SSH agent safe to show in a message. The result is a single line of at most 300
+    /// characters, without control characters.
     /// </summary>
     public static string Sanitize(string message) =>
         new string([.. message.Select(c => char.IsControl(c) ? ' ' : c).Take(300)]).Trim().TrimEnd('.');

@@ -20,6 +20,7 @@ internal sealed class SshNetConnector : ISshConnector
     private readonly SshKeyRing _ring;
     private readonly SshConnectionLog _log;
 
+    /// <summary>Creates a connector that opens SSH connections with SSH.NET.</summary>
     /// <param name="hops">The connector that opens and shares the connections to jump hosts. If null, this instance opens those connections
     /// itself, and closes each one when it is no longer in use.</param>
     /// <param name="prompt">Asks the user for the passphrases of private keys. Each passphrase is requested once and reused for all hosts.
@@ -31,7 +32,7 @@ internal sealed class SshNetConnector : ISshConnector
         _log = log ?? SshConnectionLog.None;
     }
 
-    /// <summary>The clock that measures how long to wait for the SSH channel of a canceled command to close.</summary>
+    /// <summary>The clock for the timeout that applies while the SSH channel of a canceled remote command is closing.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>Opens an SSH connection to a host and logs in.</summary>
@@ -63,8 +64,8 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // A private key could not sign the SSH login request. Decrypt that key if it is encrypted, or else stop using it. Then
-                // retry the login. The retries cannot go on forever, because each one handles a different key.
+                // A private key could not sign the SSH login request. If that key is encrypted, decrypt it; if it is not, stop using it.
+                // Then retry the login. The number of retries is limited, because each retry handles a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }
@@ -112,7 +113,9 @@ internal sealed class SshNetConnector : ISshConnector
         }
     }
 
-    /// <summary>One connection attempt. It runs on a dedicated thread, because SSH.NET blocks during key exchange and login.</summary>
+    /// <summary>
+    /// One attempt to open an SSH connection. The attempt runs on a dedicated thread, because SSH.NET blocks during key exchange and login.
+    /// </summary>
     private sealed class Attempt
     {
         private readonly SshLogin _login;

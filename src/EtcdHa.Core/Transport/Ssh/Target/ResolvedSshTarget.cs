@@ -32,11 +32,15 @@ internal sealed record ResolvedSshTarget(
     public bool HashKnownHosts { get; init; }
 
     /// <summary>
-    /// The configured OpenSSH user certificates that exist. Does not include the implicit <c>&lt;identity file&gt;-cert.pub</c>.
+    /// The OpenSSH user certificate files that are configured explicitly and exist on disk. The list does not include certificates that are
+    /// found automatically next to a key (<c>&lt;identity file&gt;-cert.pub</c>).
     /// </summary>
     public IReadOnlyList<string> CertificateFiles { get; init; } = [];
 
-    /// <summary>Whether agent keys are tried only if they match an identity file or certificate.</summary>
+    /// <summary>
+    /// Whether a key in the SSH agent is tried only if it matches a configured identity file or user certificate (ssh_config(5),
+    /// IdentitiesOnly).
+    /// </summary>
     public bool IdentitiesOnly { get; init; }
 
     /// <summary>The path of the SSH agent's socket or pipe; null for no agent.</summary>
@@ -75,12 +79,12 @@ internal sealed record ResolvedSshTarget(
         : HostKeys.KnownHostsName.OfAlias(HostKeyAlias);
 
     /// <summary>
-    /// The interval between keep-alive messages on an idle connection; zero disables them. 15 seconds is short enough to keep a NAT mapping
-    /// alive.
+    /// The interval between keep-alive messages on an idle SSH connection; zero disables the messages. The default of 15 seconds is short
+    /// enough to keep a NAT router from dropping the connection.
     /// </summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Verbose messages about ignored settings in the user's ssh_config.</summary>
+    /// <summary>Messages for the verbose stream that name the settings in the user's ssh_config that EtcdHa ignores.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
 
     /// <summary>Returns <c>user@host[:port]</c>. Port 22 is omitted.</summary>

@@ -22,8 +22,8 @@ internal sealed class SshPaths(SshEnvironment environment)
             return Existing(named, EtcdError.SshIdentityFileMissing);
         }
 
-        // As in OpenSSH, skip missing identity files that come from ssh_config or the defaults. An identity file counts as present if only
-        // its .pub file exists, because ssh-agent may hold the private key.
+        // If an identity file from ssh_config or from the default list does not exist, skip it, as OpenSSH does. Do not skip it if the
+        // matching .pub file exists, because ssh-agent may hold the private key.
         IEnumerable<string> files = config.IdentityFiles
             ?? DefaultIdentityFiles.Select(name => Path.Combine(environment.HomeDirectory, ".ssh", name));
         return [.. files.Where(file => environment.FileExists(file) || environment.FileExists(file + ".pub"))];
@@ -44,8 +44,9 @@ internal sealed class SshPaths(SshEnvironment environment)
             .. config.HostKeyFiles("GlobalKnownHostsFile") ?? [environment.SystemKnownHostsFile],
         ];
 
-    /// <param name="named">The IdentityAgent setting of the SSH target or topology: a path, none, SSH_AUTH_SOCK or $NAME; null if not
-    /// set.</param>
+    /// <summary>Determines which ssh-agent to use for an SSH login.</summary>
+    /// <param name="named">The IdentityAgent setting of the SSH target or topology; null if it is not set. The value is a path,
+    /// <c>none</c>, <c>SSH_AUTH_SOCK</c>, or <c>$</c> followed by the name of an environment variable.</param>
     /// <returns>The path of the ssh-agent socket or pipe; null if the agent is disabled or the named environment variable is not
     /// set.</returns>
     public string? Agent(string? named, SshConfigDefaults config)

@@ -5,7 +5,8 @@ using EtcdHa.Core.Transport.Ssh.HostKeys;
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
-/// Resolves a host's SSH settings. The order of precedence is the host's own target, the topology, ssh_config, and OpenSSH's defaults.
+/// Determines the effective SSH settings of a host. Each setting comes from the first of these sources that defines it: the host's own SSH
+/// target, the topology's shared SSH settings, ssh_config, and OpenSSH's defaults.
 /// </summary>
 internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? secrets = null)
 {
@@ -40,8 +41,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private ResolvedSshTarget Resolve(EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, object subject, SshJumpPath path)
     {
-        // If the login password was passed to the cmdlet together with a user name, log in as that user. This user name overrides the user
-        // that is configured for the host.
+        // If the cmdlet was given a credential with a user name and a password, log in as the credential's user instead of the user that is
+        // configured for the host. The credential is not used for a host that has its own password.
         bool isGivenUser = own.Password is null && given.Password is not null;
         string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;
