@@ -121,8 +121,9 @@ internal sealed class CmdletHelp
 
     private PropertyInfo? Property(string name) => _cmdlet.ImplementingType.GetProperty(name);
 
-    // Returns the default value that the help shows for a parameter. This is the text of the PSDefaultValue attribute, which describes a
-    // default that is computed at run time. Without that attribute, it is the initial value of the parameter's property.
+    // Returns the default value that Get-Help shows for a cmdlet parameter. If the parameter has a PSDefaultValue attribute, the result is
+    // that attribute's help text. The attribute is used for defaults that are computed at run time. For any other parameter, the result is
+    // the initial value of its C# property.
     private string DefaultValue(PropertyInfo property)
         => property.GetCustomAttribute<PSDefaultValueAttribute>()?.Help ?? property.GetValue(_instance) switch
         {

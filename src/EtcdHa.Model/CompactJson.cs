@@ -7,8 +7,9 @@ using System.Security;
 namespace EtcdHa;
 
 /// <summary>
-/// Provides the values that ConvertTo-Json writes for EtcdHa's output objects, which are C# records. A property that holds a topology or a
-/// member is written as just the name. Enums and durations are written as text. Nested records are written in full, regardless of -Depth.
+/// Controls how ConvertTo-Json writes EtcdHa's output objects. For a property that holds a topology or a member, only the name of the
+/// topology or member is written. Enums and durations are written as text. Nested output objects are written in full, regardless of the
+/// -Depth parameter.
 /// </summary>
 internal static class CompactJson
 {

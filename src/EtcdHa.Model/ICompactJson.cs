@@ -6,17 +6,17 @@ using System.Runtime.InteropServices;
 namespace EtcdHa;
 
 /// <summary>
-/// Makes ConvertTo-Json write a record in the short form that <see cref="CompactJson"/> defines. Every public record implements this
-/// interface.
+/// Makes ConvertTo-Json write shorter JSON for a record, for example only a member's name instead of the whole member object (see
+/// <see cref="CompactJson"/>). Every public record implements this interface.
 /// </summary>
 /// <remarks>
 /// <para>ConvertTo-Json offers no way to customize its output. It writes all public properties, ignores PowerShell type data, and skips
 /// only properties that have Newtonsoft's JsonIgnore attribute. The records' properties must stay public for pipeline binding and for
 /// scripts.</para>
-/// <para>However, ConvertTo-Json writes an <see cref="IDictionary"/> by its entries instead of its properties. This interface therefore
-/// makes a record pretend to be a dictionary, but only while ConvertTo-Json is on the call stack. Every other caller sees a plain record.
-/// If a future PowerShell renames its JSON serializer class, the JSON contains all properties again, and <c>OutputTypeTests</c>
-/// fails.</para>
+/// <para>However, for an <see cref="IDictionary"/>, ConvertTo-Json writes the dictionary's entries instead of its properties. This
+/// interface therefore makes a record pretend to be a dictionary, but only while ConvertTo-Json is on the call stack. Every other caller
+/// sees a plain record. ConvertTo-Json is recognized by the name of PowerShell's JSON serializer class. If a future PowerShell version
+/// renames that class, the JSON will no longer be shortened, and <c>OutputTypeTests</c> will fail.</para>
 /// </remarks>
 internal interface ICompactJson : IDynamicInterfaceCastable
 {
@@ -29,9 +29,9 @@ internal interface ICompactJson : IDynamicInterfaceCastable
     RuntimeTypeHandle IDynamicInterfaceCastable.GetInterfaceImplementation(RuntimeTypeHandle interfaceType)
         => typeof(IJsonDictionary).TypeHandle;
 
-    // Checks whether a type is IDictionary or ICollection (needed for Count). A record pretends to implement these two interfaces while
-    // ConvertTo-Json runs. IEnumerable is left out for speed: PowerShell tests every pipeline object for IEnumerable, and each test would
-    // have to capture a stack trace to look for ConvertTo-Json.
+    // Checks whether a type is IDictionary, or ICollection, which declares the dictionary's Count. A record pretends to implement these two
+    // interfaces when the call stack shows that ConvertTo-Json is running. A record never pretends to implement IEnumerable. PowerShell
+    // tests every pipeline object for IEnumerable, and examining the call stack for each test would be slow.
     private static bool IsDictionary(RuntimeTypeHandle type)
         => type.Equals(typeof(IDictionary).TypeHandle) || type.Equals(typeof(ICollection).TypeHandle);
 

@@ -9,9 +9,9 @@ namespace EtcdHa;
 /// YamlDotNet or gRPC in the session.
 /// </summary>
 /// <remarks>
-/// PowerShell inspects this assembly's public types before it calls <see cref="OnImport"/>, when EtcdHa.Core cannot be loaded yet. A public
-/// type of this assembly must therefore not derive from or implement a type from EtcdHa.Core. It must also have no field whose type is a
-/// value type from EtcdHa.Core.
+/// EtcdHa.Core can be loaded only after PowerShell has called <see cref="OnImport"/>, but PowerShell inspects this assembly's public types
+/// before that call. A public type in this assembly must therefore not derive from or implement a type from EtcdHa.Core. It must also not
+/// have a field of a struct or enum type from EtcdHa.Core.
 /// </remarks>
 public sealed class ModuleLifecycle : IModuleAssemblyInitializer, IModuleAssemblyCleanup
 {

@@ -23,10 +23,10 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// Identifies the running cmdlet, and gives access to its log. When the cmdlet changes a host, this identity is written to the host's
-    /// lock and journal.
+    /// The identity and the log of the running cmdlet. When the cmdlet changes a host, the identity is written to the host's lock and
+    /// journal, to show who made the change.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The operation is read-only, so it has no such identity.</exception>
+    /// <exception cref="InvalidOperationException">The cmdlet is read-only. Only a cmdlet that changes hosts has an identity.</exception>
     public HostRun Run
     {
         get => field ?? throw new InvalidOperationException("This operation is read-only and must not change a host.");
@@ -106,8 +106,9 @@ internal sealed record ClusterContext(EtcdTopology Topology, string StagingPath,
     }
 
     /// <summary>
-    /// Restarts or stops one member at a time, as <see cref="QuorumGuard.RollAsync"/> does. If a member fails, the remaining members are
-    /// skipped. The failed member and the skipped members are reported to <see cref="RunEvents.HostFailed"/>.
+    /// Restarts or stops the given members one at a time, using <see cref="QuorumGuard.RollAsync"/>. If restarting or stopping a member
+    /// fails, the remaining members are skipped. The failed member and the skipped members are reported to
+    /// <see cref="RunEvents.HostFailed"/>.
     /// </summary>
     public Task RollAsync(
         QuorumGuard quorumGuard, IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt,

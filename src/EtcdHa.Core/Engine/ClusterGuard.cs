@@ -12,9 +12,9 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>
-/// Decides whether a command may change the members' hosts. This class inspects all reachable hosts, even those that the command does not
-/// target, and applies <see cref="SafetyRules"/>. The rules are applied again when the command locks the hosts. If a host belongs to
-/// another cluster, this class also prevents the command from connecting to that host again.
+/// Decides whether a command may change the members' hosts. This class inspects all reachable hosts, including hosts that the command will
+/// not change, and checks them against the <see cref="SafetyRules"/>. The check is repeated when the command locks the hosts. If a host
+/// turns out to belong to another cluster, this class also prevents the command from connecting to that host again.
 /// </summary>
 /// <param name="hosts">The command's SSH connections to the hosts.</param>
 /// <param name="newHealth">Creates a client for etcd's API.</param>
@@ -23,8 +23,9 @@ internal sealed class ClusterGuard(
     int throttleLimit,
     TimeProvider clock) : IHostGuard
 {
-    // How long the result of inspecting the hosts stays valid. If the result is older than this when the command locks the hosts, the hosts
-    // are inspected again. They may have changed while the command waited at a confirmation prompt.
+    // The maximum age of the facts that were collected from the hosts. If the facts are older than this limit when the command locks the
+    // hosts, the command inspects the hosts again. The reason is that the hosts may have changed while the command waited at a confirmation
+    // prompt.
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
@@ -132,9 +133,9 @@ internal sealed class ClusterGuard(
             0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
             async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
 
-        // If the topology that was passed to the command has no cluster ID or no initial-cluster-token, take the missing value from the
-        // topology in the staging folder. For example, the topology of Restore-EtcdCluster has no token yet, because the restore will
-        // generate a new token.
+        // The topology that was passed to the command may lack the cluster ID or the initial-cluster-token. In that case, take the missing
+        // value from the topology in the staging folder. For example, the token is missing during Restore-EtcdCluster, because the restore
+        // generates a new token later.
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         EtcdTopology known = topology with
         {
@@ -167,9 +168,9 @@ internal sealed class ClusterGuard(
                       select KeyValuePair.Create((member.Name, name), certificate)).ToDictionary(),
         };
 
-        // Returns the member whose name should be used to look up the given member's certificates in the staging folder. Normally this is
-        // the given member itself. If renaming the member was interrupted, the newest certificates are stored under the new name, so the
-        // renamed member is returned.
+        // Returns the member under whose name the staging folder stores the given member's certificates. Normally, the given member itself
+        // is returned. If a command that renames the member was interrupted, the newest certificates are already stored under the new name.
+        // In that case, the member is returned with its new name.
         EtcdMember StagedAs(EtcdMember member) => request.Operation is ClusterOperation.ChangeMember && request.IsTarget(member)
             && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
@@ -207,9 +208,9 @@ internal sealed class ClusterGuard(
         }
     }
 
-    // Finds running members that are missing from the topology, which would mean that the topology is outdated. This method is used when
-    // the cluster has no quorum, so it reads the list of members from files on the hosts. Those files may still list a lost host that the
-    // operator has since replaced, so a member is reported only if its host responds.
+    // Finds running members that are missing from the topology. Such a member shows that the topology is outdated. This method is used when
+    // the cluster has no quorum, so it reads the list of members from files on the hosts instead of querying etcd. Those files may still
+    // list a member whose host was lost and has since been replaced. Therefore, a member is reported only if its host responds.
     private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
@@ -245,9 +246,10 @@ internal sealed class ClusterGuard(
         }
     }
 
-    // Checks whether the cluster ever had a quorum, by reading the members' databases. The existence of a data directory is not enough,
-    // because etcd creates it before the cluster first reaches a quorum. In a cluster that never had a quorum, each database has revision 1
-    // and at most one Raft entry per member. Returns true if a database cannot be read.
+    // Checks whether the cluster ever had a quorum, by reading the members' databases. A data directory alone does not prove a past quorum,
+    // because etcd creates the directory before the cluster first reaches a quorum. If the cluster never had a quorum, each database is at
+    // revision 1, and its Raft index is no higher than the number of members. If a database cannot be read, the method assumes that the
+    // cluster had a quorum.
     private async Task<bool> HasCommittedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         DataPosition?[] positions = await Task.WhenAll(facts.Members.Select(

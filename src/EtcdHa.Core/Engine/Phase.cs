@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Engine;
 internal delegate Task PhaseStep(CancellationToken cancellationToken);
 
 /// <summary>
-/// One stage of a cluster operation, such as a restore. A stage (called a phase) consists of checks and of the changes that the cluster
-/// still needs.
+/// One part of the plan for a cluster operation. For example, a restore consists of several such parts, which are called phases. A phase
+/// consists of checks and of the changes to make to the cluster.
 /// </summary>
 /// <param name="Id">The stable lower-case name that identifies the phase in plans, journals, results and tests, such as
 /// <c>swap-data</c>.</param>
@@ -23,8 +23,9 @@ internal sealed record Phase(string Id, string Description)
     public IReadOnlyList<PhaseStep> Preconditions { get; init; } = [];
 
     /// <summary>
-    /// Descriptions of the changes that <see cref="Apply"/> may make. A description must not contain a time or a random value.
-    /// <see cref="Runner"/> computes the plan before and after it locks the hosts, and requires identical descriptions in both plans.
+    /// Descriptions of the changes that <see cref="Apply"/> may make. <see cref="Runner"/> computes the plan twice, before and after it
+    /// locks the hosts, and requires the same descriptions both times. A description therefore must not contain a timestamp or a random
+    /// value.
     /// </summary>
     public IReadOnlyList<EtcdPhaseChange> Pending { get; init; } = [];
 
@@ -35,8 +36,8 @@ internal sealed record Phase(string Id, string Description)
     public PhaseStep? Apply { get; init; }
 
     /// <summary>
-    /// The check that verifies the result of this part of the plan. The check runs even if this part had nothing to change. To verify the
-    /// result of earlier parts of the plan, add a <see cref="Phase"/> that sets only this property.
+    /// The callback that verifies the result of this part of the plan. The callback runs even if this part had nothing to change. To verify
+    /// earlier parts of the plan in a separate part, add a <see cref="Phase"/> that has this callback and no changes.
     /// </summary>
     public PhaseStep? Verify { get; init; }
 
@@ -49,15 +50,16 @@ internal sealed record Phase(string Id, string Description)
     public bool IsPointOfNoReturn { get; init; }
 
     /// <summary>
-    /// Whether the operation continues on the other hosts if a host fails in this part of the plan. The rest of the plan then skips the
-    /// failed host, and the host's error is reported when the operation ends. Throwing <see cref="HostsFailedException"/> stops the
-    /// operation even if this property is true.
+    /// Whether a cluster operation continues on the remaining hosts after one host fails in this part of the plan. If true, the rest of the
+    /// plan skips the failed host, and the host's error is reported when the operation ends. A <see cref="HostsFailedException"/> always
+    /// stops the operation, even if this property is true.
     /// </summary>
     public bool ContinuesWithoutFailedHosts { get; init; }
 
     /// <summary>
-    /// Whether the <see cref="Verify"/> callback, which checks the result of this part of the plan, runs even if the whole plan has no
-    /// changes. In that case, the callback runs without a confirmation prompt and without locking the hosts, even with -WhatIf.
+    /// Whether the <see cref="Verify"/> callback runs even if the whole plan has no changes. That callback checks the result of this part
+    /// of the plan. For a plan without changes, the cmdlet runs the callback without asking for confirmation and without locking the hosts.
+    /// It also does so if -WhatIf is specified.
     /// </summary>
     public bool IsAlwaysVerified { get; init; }
 

@@ -4,7 +4,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Engine;
 
 /// <summary>The input for creating a plan.</summary>
-/// <param name="Topology">The topology, resolved against the staging folder.</param>
+/// <param name="Topology">The topology, completed with the values that are saved in the staging folder, such as the
+/// initial-cluster-token.</param>
 /// <param name="Members">The members to inspect, in topology order.</param>
 /// <param name="StagingPath">The absolute path of the staging folder. The folder need not exist.</param>
 internal sealed record PlanRequest(EtcdTopology Topology, IReadOnlyList<EtcdMember> Members, string StagingPath, EtcdPlanSettings Settings)

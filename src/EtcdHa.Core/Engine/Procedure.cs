@@ -28,9 +28,9 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public PhaseStep? Lock { get; init; }
 
     /// <summary>
-    /// Whether a host is locked, and its journal started, only when the plan first changes that host. Set this property for a plan that was
-    /// made without inspecting the hosts. Such a plan may turn out to change nothing, and in that case no lock or journal should be
-    /// written.
+    /// Whether to postpone locking each host and starting its journal until the plan first changes that host. Set this property for a plan
+    /// that was made without inspecting the hosts. Such a plan may turn out to change nothing, and in that case no lock or journal should
+    /// be written.
     /// </summary>
     public bool LocksOnDemand { get; init; }
 

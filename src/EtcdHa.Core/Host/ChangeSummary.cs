@@ -4,9 +4,9 @@ namespace EtcdHa.Core.Host;
 internal static class ChangeSummary
 {
     /// <summary>
-    /// Combines the results of several installation steps into one status. The status is Updated if any step reports Updated. Failing that,
-    /// it is Created if any step reports Created. If the steps report only other changes, such as Restarted, the first of those is
-    /// returned. If no step changed anything, the status is Unchanged.
+    /// Combines the results of several installation steps into one status. If any step reports Updated, the status is Updated. If no step
+    /// reports Updated but at least one reports Created, the status is Created. If the steps report only other kinds of change, such as
+    /// Restarted, the status is the first change that was reported. If no step changed anything, the status is Unchanged.
     /// </summary>
     public static EtcdChange Of(IEnumerable<EtcdStepResult> steps)
     {

@@ -60,9 +60,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>
-    /// Runs the host query that a cmdlet's initial safety checks need. If the query fails, this method saves the error and returns null.
-    /// The next call to <see cref="OpenAsync"/> for that host throws the saved error instead of connecting again, which avoids a second
-    /// timeout or a second failed login.
+    /// Runs a read-only query on a member's host, for the safety checks at the start of a cmdlet. If the query fails, this method saves the
+    /// error and returns null. The next call to <see cref="OpenAsync"/> for that host throws the saved error instead of connecting again.
+    /// This avoids a second timeout or a second failed login.
     /// </summary>
     public async Task<T?> InspectAsync<T>(EtcdMember member, HostQuery<T> query, CancellationToken cancellationToken)
         where T : class

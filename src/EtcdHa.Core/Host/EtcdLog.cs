@@ -6,9 +6,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host;
 
 /// <summary>
-/// Reads the end of etcd's container log from the kubelet's log directory, to explain why etcd exited or does not start. It parses the
-/// container runtime's formats (CRI and Docker JSON) and etcd's formats (JSON, the default from 3.5 and optional in 3.4, and the older
-/// capnslog text).
+/// Reads the end of etcd's container log from the kubelet's log directory, to explain why etcd exited or does not start. The container
+/// runtime wraps each log line in either the CRI format or Docker's JSON format. etcd's own message inside the line is either JSON or the
+/// older capnslog text format. JSON is optional in etcd 3.4 and the default from etcd 3.5 on. This class parses all of these formats.
 /// </summary>
 internal static partial class EtcdLog
 {
@@ -62,10 +62,10 @@ internal static partial class EtcdLog
             Cri().IsMatch(line) ? line.Split(' ', 2)[0] : Json(line)?.GetValueOrDefault("time"), CultureInfo.InvariantCulture,
             out DateTimeOffset written) && written >= time);
 
-    /// <summary>Returns the log messages that explain why etcd exited.</summary>
+    /// <summary>Returns the messages from etcd's log that explain why etcd exited or is failing.</summary>
     /// <param name="lines">The log's lines, oldest first.</param>
-    /// <param name="isRunning">Whether etcd is running. If it is, only error messages are returned.</param>
-    /// <returns>At most two lines, joined by <c>"; "</c>; empty when there are none.</returns>
+    /// <param name="isRunning">Whether etcd is running. If etcd is running, only error messages are returned.</param>
+    /// <returns>At most two messages, joined by <c>"; "</c>. The result is empty if the log has no relevant message.</returns>
     public static string LastErrors(IEnumerable<string> lines, bool isRunning)
     {
         (Level Level, string Text)[] messages = [.. lines.Select(l => Parse(Unwrap(l))).Where(l => l.Text.Length > 0)];

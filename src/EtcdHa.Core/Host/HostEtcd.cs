@@ -8,8 +8,8 @@ using EtcdHa.Core.Host.Kubelet;
 namespace EtcdHa.Core.Host;
 
 /// <summary>The state of etcd as seen from its host, rather than through etcd's API.</summary>
-/// <param name="All">All etcd processes on the host, except those that belong to unrelated user accounts.</param>
-/// <param name="Own">The etcd processes that use the member's data or ports.</param>
+/// <param name="All">The etcd processes on the host. Processes of user accounts that are unrelated to the member are left out.</param>
+/// <param name="Own">The etcd processes that use the data directory or the ports of this host's member.</param>
 /// <param name="IsKubeletRunning">Whether the kubelet service is running. Without a running kubelet, the manifest has no effect.</param>
 /// <param name="Manifest">The member's manifest; null if there is none. If a manifest exists, etcd may start at any moment.</param>
 /// <param name="Data">Which member and cluster own the data in the topology's data directory.</param>

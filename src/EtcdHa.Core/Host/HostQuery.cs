@@ -43,8 +43,8 @@ internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(S
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Returns a copy of this response from a host, with data added from an earlier response of the same host (<paramref name="known"/>).
-    /// The added data is the state of the paths and systemd units that were inspected earlier, and the earlier output of the given scripts.
+    /// Merges this response from a host with an earlier response from the same host (<paramref name="known"/>), and returns the merged
+    /// copy. Two things are taken from the earlier response: the states of paths and systemd units, and the output of the given scripts.
     /// </summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
     {

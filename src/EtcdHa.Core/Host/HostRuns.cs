@@ -18,10 +18,10 @@ internal static class HostRuns
         return RunJournalReader.ReadAll(answer.ThrowIfFailed().Answer);
     }
 
-    /// <summary>Removes the lock that another cmdlet execution holds on a host.</summary>
-    /// <returns>The cmdlet execution that held the lock; null if the host was not locked.</returns>
-    /// <exception cref="EtcdLockException"><c>HostLocked</c>: the cmdlet that holds the lock is still running a script on the host, or a
-    /// different cmdlet has acquired the lock in the meantime.</exception>
+    /// <summary>Removes a host's lock, even though another cmdlet holds the lock.</summary>
+    /// <returns>The journal of the cmdlet that held the lock; null if the host was not locked.</returns>
+    /// <exception cref="EtcdLockException"><c>HostLocked</c>: the lock's holder is still running a script on the host, or a third cmdlet
+    /// acquired the lock while this method was running.</exception>
     public static async Task<EtcdRunJournal?> BreakLockAsync(HostSession session, CancellationToken cancellationToken)
     {
         RemoteOutput answer = await session.RunAsync("break the lock", HostLockScript.Break, Timeout, cancellationToken);

@@ -53,8 +53,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     }
 
     /// <summary>
-    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this SSH session. Calling this method again for the same
-    /// cmdlet does nothing. If the cmdlet has already locked the host, it therefore keeps that lock.
+    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this SSH session. A second call for the same cmdlet does
+    /// nothing, so the cmdlet keeps any lock that it already holds on the host.
     /// </summary>
     public void Begin(HostRun run)
     {
@@ -140,7 +140,7 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     /// <summary>
     /// Warns that an earlier EtcdHa command was interrupted on this host, and removes that command's temporary files. Does nothing if the
     /// latest inspection of the host found no interrupted command. Call this method if the current command has nothing to change on the
-    /// host.
+    /// host. A command that changes the host does this cleanup automatically.
     /// </summary>
     public Task CleanUpInterruptedRunAsync(CancellationToken cancellationToken)
         => _lock is not null && _openRun is { Length: > 0 }
@@ -153,10 +153,12 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     public Task<RemoteOutput> ChangeAsync(string what, string script, TimeSpan timeout, CancellationToken cancellationToken)
         => Lock.ChangeAsync(Script(what, script, timeout), [], cancellationToken);
 
-    /// <summary>Runs a script as root that changes none of the member's files. The caller must check the exit code.</summary>
-    /// <param name="what">What the script does, as a phrase that completes "failed to …".</param>
-    /// <param name="timeout">The timeout, unless the SSH target specifies its own.</param>
-    /// <param name="repeatable">Whether the script is safe to run twice. If so, it is retried after a dropped connection.</param>
+    /// <summary>
+    /// Runs a script on the host as root. The script must not change any of the member's files. The caller must check the exit code.
+    /// </summary>
+    /// <param name="what">A description of the script for error messages. It is inserted after the words "failed to".</param>
+    /// <param name="timeout">The timeout for the script. A timeout in the host's SSH settings overrides this value.</param>
+    /// <param name="repeatable">Whether the script is safe to run twice. If so, the script is retried after a dropped connection.</param>
     /// <param name="input">The data that the script receives on file descriptor 3, as one line of base64.</param>
     public Task<RemoteOutput> RunAsync(
         string what, string script, TimeSpan timeout, CancellationToken cancellationToken, bool repeatable = false,
@@ -187,8 +189,9 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
         _lock?.RecordChangeCounter(answer);
         _openRun = answer.Value("open");
 
-        // Cache the output of each query script, so that later queries can reuse it. Cache nothing if an output might be incomplete. That
-        // is the case if scripts were allowed to fail (mayFail), or if the host did not return exactly one output section per script.
+        // Cache the output of each query script, so that later queries can reuse it. Cache nothing if any output might be incomplete. An
+        // output might be incomplete if the scripts were allowed to fail (mayFail), or if the number of outputs from the host differs from
+        // the number of scripts.
         string[] parts = answer.Text.Split(HostQuery.Part + "\n")[1..];
         return new HostAnswer(StatScript.Read(answer, paths, units), answer.Text)
         {

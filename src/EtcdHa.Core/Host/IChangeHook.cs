@@ -43,8 +43,8 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
     public bool EtcdVerifiesKubelet { get; init; }
 
     /// <summary>
-    /// An optional callback that lets the caller start other work while an installation step is only waiting. The step calls it after
-    /// making its last change on the host, while waiting for that change to take effect.
+    /// An optional callback that tells the caller when an installation step has made its last change on the host. The caller can then start
+    /// other work while the step waits for that change to take effect.
     /// </summary>
     public Action? OnWaiting { get; init; }
 
@@ -58,8 +58,8 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
     public HostAnswer? CachedAnswer { get; init; }
 
     /// <summary>
-    /// Runs the read-only queries that an installation step needs on a host. A <see cref="Hook"/> can request queries of its own. Those are
-    /// sent in the same SSH round trip, and the hook also receives the host's response.
+    /// Runs the read-only queries that an installation step needs on a host. If a <see cref="Hook"/> is set, this method sends the hook's
+    /// queries in the same SSH round trip, and passes the host's response to the hook.
     /// </summary>
     public async Task<HostAnswer> ObserveAsync(HostSession session, IEnumerable<HostQuery> queries, CancellationToken cancellationToken)
     {

@@ -7,9 +7,9 @@ namespace EtcdHa.Core.Staging;
 /// <summary>Loads the TLS credentials that an etcd client needs.</summary>
 internal static class ClientCertificateFiles
 {
-    /// <summary>Reads the CA certificate, the client certificate and its key.</summary>
-    /// <exception cref="EtcdCertificateException"><c>ClientCertificateMissing</c>: a file does not exist;
-    /// <c>ClientCertificateUnreadable</c>: a file cannot be read; or the content of a file is unusable.</exception>
+    /// <summary>Reads the CA certificate, the client certificate and the client's private key for connecting to etcd.</summary>
+    /// <exception cref="EtcdCertificateException">A file does not exist (<c>ClientCertificateMissing</c>), cannot be read
+    /// (<c>ClientCertificateUnreadable</c>), or has unusable content.</exception>
     public static EtcdClientCredentials Read(string caPath, string certificatePath, string keyPath)
     {
         string? missing = new[] { caPath, certificatePath, keyPath }.FirstOrDefault(p => !File.Exists(p));
@@ -30,14 +30,15 @@ internal static class ClientCertificateFiles
     }
 
     /// <summary>
-    /// Reads the CA certificate, client certificate and key for connecting to etcd. Each path that is null defaults to the corresponding
-    /// file in the staging folder. If the private key of the healthcheck-client certificate is missing from the staging folder, a temporary
-    /// client certificate is issued with the CA key, if available. The API server's client certificate is never replaced by a temporary
-    /// certificate, because the caller wants to test that exact certificate.
+    /// Reads the CA certificate, client certificate and private key for connecting to etcd. The caller chooses between the member's
+    /// healthcheck-client certificate and the API server's client certificate. If the healthcheck-client private key is missing from the
+    /// staging folder but the CA key is available, this method issues a temporary client certificate instead. No temporary certificate is
+    /// issued in place of the API server's client certificate, because the caller wants to test that exact certificate.
     /// </summary>
-    /// <param name="caPath">The CA certificate; null for the CA in the staging folder.</param>
-    /// <param name="certificatePath">The client certificate; null for the member's staged certificate.</param>
-    /// <param name="keyPath">The client's private key; null for the member's staged key.</param>
+    /// <param name="caPath">The path of the CA certificate; null to use the CA certificate in the staging folder.</param>
+    /// <param name="certificatePath">The path of the client certificate; null to use the member's certificate in the staging
+    /// folder.</param>
+    /// <param name="keyPath">The path of the client's private key; null to use the member's key in the staging folder.</param>
     /// <exception cref="EtcdCertificateException">See <see cref="Read(string, string, string)"/>.</exception>
     public static EtcdClientCredentials Read(
         string stagingPath, EtcdTopology topology, EtcdMember member, EtcdClientIdentity client,

@@ -10,8 +10,9 @@ internal sealed record JournalLine
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
     /// <summary>
-    /// The type of the line: <c>run</c> (a cmdlet started), <c>step</c> (a plan step started), <c>done</c> (the step ended), <c>end</c>
-    /// (the cmdlet ended) or <c>noted</c> (an interruption was reported).
+    /// The event that this journal line records. The values are <c>run</c> (a cmdlet started), <c>step</c> (a plan step started),
+    /// <c>done</c> (a plan step ended), <c>end</c> (a cmdlet ended) and <c>noted</c> (the user was told that a cmdlet had been
+    /// interrupted).
     /// </summary>
     public required string Kind { get; init; }
 

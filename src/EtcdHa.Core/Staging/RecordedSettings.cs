@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Staging;
 internal static class RecordedSettings
 {
     /// <summary>
-    /// Returns the in-memory topology, updated with the control plane hosts and the backup schedule from its topology file. If the file
-    /// lacks one of these settings, the setting is read from the topology copy in the staging folder.
+    /// Returns the given topology with two settings reloaded from the topology file: the control plane hosts and the backup schedule. If
+    /// the topology file lacks one of these settings, that setting is read from the copy of the topology in the staging folder.
     /// </summary>
     /// <param name="stagingPath">The staging folder. It need not exist.</param>
     public static EtcdTopology Apply(EtcdTopology topology, string stagingPath)

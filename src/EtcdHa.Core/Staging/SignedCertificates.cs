@@ -13,16 +13,17 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
     public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary>
-    /// Imports the signed certificates from the file into the staging folder. Each certificate is assigned to the certificate signing
-    /// request that has the same public key. CA certificates in the file are skipped. The whole file is checked before anything is written.
+    /// Imports externally signed certificates from a PEM file into the staging folder. Each certificate is matched to the certificate
+    /// signing request that has the same public key. CA certificates in the file are skipped. The whole file is checked before anything is
+    /// written.
     /// </summary>
     /// <param name="members">The members whose certificates are imported. Certificates of other members are skipped.</param>
     /// <param name="force">Whether to replace an existing valid certificate. An invalid certificate is always replaced.</param>
     /// <exception cref="EtcdCertificateException"><c>CertificateFileUnreadable</c> or <c>CertificateFileInvalid</c>: the file cannot be
     /// read or parsed. <c>CertificateRequestNotFound</c>: no signing request has the certificate's public key. <c>CertificateRejected</c>:
     /// the certificate is signed by the wrong CA, has the wrong SANs or key usages, or has expired. <c>CertificateAlreadyExists</c>: a
-    /// valid certificate exists and <paramref name="force"/> is false. <c>CaNotFound</c>: the staging folder has no CA. Also thrown if the
-    /// staging folder's CA is invalid.</exception>
+    /// valid certificate exists and <paramref name="force"/> is false. <c>CaNotFound</c>: the staging folder has no CA. An invalid CA in
+    /// the staging folder also causes an exception of this type.</exception>
     public IReadOnlyList<EtcdMemberCertificate> Import(IReadOnlyCollection<EtcdMember> members, bool force)
     {
         string ca = folder.Ca.ReadPair(now).CertificatePem;

@@ -22,12 +22,12 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     internal sealed record Pair(string CertificatePem, bool HasKey);
 
     /// <summary>
-    /// Returns the CA in the staging folder, and creates the CA first if there is none. An existing CA is accepted even if its key
-    /// algorithm differs from the topology's, because a CA can sign keys of another algorithm. No files are written after the call is
-    /// canceled.
+    /// Returns the CA in the staging folder. If the folder has no CA, this method creates one. An existing CA is accepted even if its key
+    /// algorithm differs from the algorithm in the topology, because a CA can sign keys of any supported algorithm. Once cancellation is
+    /// requested, this method writes no more files.
     /// </summary>
-    /// <param name="rules">The Kubernetes-version-specific rules by which kubeadm would create the CA; null to use the rules for the
-    /// topology's Kubernetes version.</param>
+    /// <param name="rules">The rules for creating the CA. kubeadm's rules depend on the Kubernetes version. Pass null to use the rules for
+    /// the topology's Kubernetes version.</param>
     public async Task<EtcdCertificateAuthority> EnsureAsync(
         EtcdTopology topology, DateTimeOffset now, CancellationToken cancellationToken, KubeadmCertificateRules? rules = null)
     {
@@ -64,13 +64,15 @@ internal sealed class StagedCa(StagingFolder folder, string name = KubeadmCertif
     /// Imports an existing CA into the staging folder. All certificates in the certificate file are copied, and any other content of that
     /// file is ignored. The CA's private key is written in the format that kubeadm uses.
     /// </summary>
-    /// <param name="certificatePath">The path of the CA certificate file, in PEM format. If the file has several certificates, the CA is
-    /// the one that matches the private key, or the first one if no key is given. The other certificates are also trusted.</param>
-    /// <param name="keyPath">An unencrypted RSA or ECDSA key in PEM format; null to keep the key out of the staging folder.</param>
-    /// <param name="force">Whether to replace a different CA that is already in the staging folder. If no new key is given, the old CA key
-    /// is deleted.</param>
-    /// <exception cref="EtcdCertificateException">The certificate file is not a valid CA, or cannot be read
-    /// (<c>CertificateFileUnreadable</c>), or the staging folder has a different CA (<c>CaAlreadyExists</c>).</exception>
+    /// <param name="certificatePath">The path of the CA certificate file, in PEM format. If the file has several certificates, all of them
+    /// are trusted. The certificate that matches the private key becomes the CA. If no key is given, the first certificate becomes the
+    /// CA.</param>
+    /// <param name="keyPath">The path of the CA's unencrypted RSA or ECDSA key, in PEM format. Pass null to keep the key out of the staging
+    /// folder.</param>
+    /// <param name="force">Whether to replace a different CA that is already in the staging folder. The replaced CA's key is deleted if
+    /// <paramref name="keyPath"/> is null.</param>
+    /// <exception cref="EtcdCertificateException">The certificate is not a valid CA, or the file cannot be read
+    /// (<c>CertificateFileUnreadable</c>), or the staging folder already has a different CA (<c>CaAlreadyExists</c>).</exception>
     public EtcdCertificateAuthority Import(string certificatePath, string? keyPath, DateTimeOffset now, bool force)
     {
         string text = Encoding.UTF8.GetString(ReadImportFile(certificatePath));

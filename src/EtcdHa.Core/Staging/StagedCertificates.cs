@@ -16,17 +16,18 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     /// thread pool, never on the caller's thread. This method can be called for several members concurrently.
     /// </summary>
     /// <remarks>
-    /// Each key is written before its certificate. If the cmdlet is interrupted between the two writes, the next call issues the
-    /// certificate for the existing key. (kubeadm would stop with an error.) An existing key is replaced only if
-    /// <paramref name="replacement"/> requests that. If the cmdlet is interrupted while it replaces a key, the old certificate does not
-    /// match the new key. The next call reports the mismatch, and the user must request the replacement again.
+    /// Each private key is written before its certificate. If the cmdlet is interrupted between the two writes, the next call issues the
+    /// certificate for the existing key, whereas kubeadm would stop with an error. An existing key is replaced only if
+    /// <paramref name="replacement"/> asks for its replacement. If the cmdlet is interrupted while it replaces a key, the old certificate
+    /// does not match the new key. The next call then reports the mismatch, and the user must request the replacement again.
     /// </remarks>
-    /// <returns>The member's certificate set, with status Created if none of the four certificates existed, Unchanged if all were valid,
-    /// and otherwise Updated. Each certificate also has its own status.</returns>
-    /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>: existing files do not match the topology, including three
-    /// cases that kubeadm overlooks: a missing key, a mismatched key, and different SANs. <c>CaKeyMissing</c>: a certificate must be
-    /// issued, but the CA key is not in the staging folder. <c>CaNotFound</c>, or the staged CA is invalid.</exception>
-    /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
+    /// <returns>The member's certificate set. Its status is Created if none of the member's four certificates existed, Unchanged if all
+    /// four were valid, and Updated in all other cases. Each certificate also has its own status.</returns>
+    /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>: existing certificate files are invalid or do not match the
+    /// topology. Unlike kubeadm, this method also detects a missing key, a mismatched key, and wrong SANs. <c>CaKeyMissing</c>: a
+    /// certificate must be issued, but the CA key is not in the staging folder. <c>CaNotFound</c>: the staging folder has no CA. This
+    /// exception is also thrown if the CA in the staging folder is invalid.</exception>
+    /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>: a SAN is not a valid IP address or DNS name.</exception>
     public Task<EtcdCertificateSet> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(replacement, KubeadmCertificates.LeafNames, cancellationToken), cancellationToken);
 
@@ -63,7 +64,10 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             : [KubeadmCertificates.CaName, .. missing];
     }
 
-    /// <summary>Throws if the staged CA cannot reissue the member's invalid or missing certificates. Writes nothing.</summary>
+    /// <summary>
+    /// Throws if the CA in the staging folder cannot issue replacements for the member's invalid or missing certificates. This method
+    /// writes no files.
+    /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>, <c>CertificateNamesForbidden</c>.</exception>
     public void RequireSigner()
     {

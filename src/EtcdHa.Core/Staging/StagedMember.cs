@@ -9,11 +9,14 @@ namespace EtcdHa.Core.Staging;
 /// <summary>Reads one member's certificates, private keys and kubeadm configuration from the staging folder.</summary>
 internal static class StagedMember
 {
-    /// <summary>Reads all files that are copied to a member's host.</summary>
-    /// <param name="includeCaKey">Whether to include <c>etcd/ca.key</c>. Ignored for an external CA.</param>
-    /// <param name="isPlanned">Whether to read only the <see cref="PlannedFiles"/>, which may exclude the keys.</param>
-    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file has not been generated yet, or the keys were removed;
-    /// <c>StagingCaKeyMissing</c>: the CA key is requested but is not in the staging folder.</exception>
+    /// <summary>
+    /// Reads from the staging folder the certificates, private keys and kubeadm configuration that a member's host needs.
+    /// </summary>
+    /// <param name="includeCaKey">Whether to include <c>etcd/ca.key</c>. Ignored if the cluster uses an external CA.</param>
+    /// <param name="isPlanned">Whether to read only the files that <see cref="PlannedFiles"/> lists. That list omits private keys that were
+    /// removed from the staging folder.</param>
+    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file has not been generated yet, or the private keys were
+    /// removed from the staging folder. <c>StagingCaKeyMissing</c>: the CA key is requested but is not in the staging folder.</exception>
     public static (IReadOnlyList<StagedFile> Pki, string KubeadmConfig) Read(
         string stagingPath, EtcdMember member, bool includeCaKey, bool isPlanned = false)
     {
@@ -37,11 +40,12 @@ internal static class StagedMember
     }
 
     /// <summary>
-    /// Reads and validates the API server's client files. The CA must be a valid CA. The certificate must be valid, be signed by that CA,
-    /// allow client authentication, and match the key.
+    /// Reads the API server's etcd client files (CA certificate, client certificate and private key) from the staging folder, and validates
+    /// them. The CA certificate must be valid as a CA. The client certificate must be valid, be signed by that CA, allow client
+    /// authentication, and match the private key.
     /// </summary>
-    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file has not been generated yet, or the keys were
-    /// removed.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file has not been generated yet, or the private keys were
+    /// removed from the staging folder.</exception>
     /// <exception cref="EtcdCertificateException"><c>ClientFilesInvalid</c>: etcd or the API server would reject the files.</exception>
     public static StagedClient ReadClient(string stagingPath, EtcdTopology topology, EtcdMember member, DateTimeOffset now)
     {
@@ -77,7 +81,7 @@ internal static class StagedMember
     /// <summary>
     /// Reads the given certificate and key files of a member from the staging folder, so that they can be copied to the member's host.
     /// </summary>
-    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>StagingFileMissing</c>: a file is not in the staging folder.</exception>
     internal static IReadOnlyList<StagedFile> ReadFiles(StagingFolder folder, EtcdMember member, IEnumerable<string> names)
     {
         string maker = folder.HasExternalCa(member) ? "Import-EtcdCertificate" : "New-EtcdCertificateSet";
@@ -103,9 +107,11 @@ internal static class StagedMember
         : Expect(stagingPath, member, topology.HoldsCaKey(member));
 
     /// <summary>
-    /// Returns the files that a host should have according to the staging folder. Files that the folder no longer holds are omitted.
+    /// Returns the files that a member's host should have, based on the member's files in the staging folder. A file that was removed from
+    /// the staging folder is omitted.
     /// </summary>
-    /// <param name="includesCaKey">Whether the host should have <c>ca.key</c>. No host has the key of an external CA.</param>
+    /// <param name="includesCaKey">Whether the host should have <c>ca.key</c>. Ignored if the cluster uses an external CA, because the
+    /// private key of an external CA is never on a host.</param>
     public static ExpectedFiles Expect(string stagingPath, EtcdMember member, bool includesCaKey)
     {
         var folder = new StagingFolder(stagingPath);

@@ -14,8 +14,8 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     /// been canceled. Keys are generated in parallel on the thread pool. This method can be called for several members concurrently.
     /// </summary>
     /// <remarks>
-    /// If a valid key has no CSR, the CSR is created for that existing key. This happens after an interrupted cmdlet, or when a certificate
-    /// is being renewed. If a key is replaced, the certificate of the old key is deleted.
+    /// A valid private key may exist without a CSR, for example after an interrupted cmdlet or during a certificate renewal. That key is
+    /// kept and gets a new CSR. If this method replaces a key, it also deletes the certificate that was issued for the old key.
     /// </remarks>
     /// <returns>One CSR per leaf certificate. The status is Created for a new CSR, Updated for a replaced CSR, and Unchanged for a kept
     /// CSR.</returns>

@@ -67,8 +67,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public bool HasOldKey => _files.Exists(folder.CaPath(Old, ".key"));
 
     /// <summary>
-    /// Whether the CA rotation has ever started to remove the old CA from the hosts. The value stays true during a rollback. If true, a
-    /// running etcd or API server may have loaded only the new CA, even if its CA file now lists both CAs again.
+    /// Whether the CA rotation has ever started to remove the old CA from the hosts. The value stays true during a rollback. If the value
+    /// is true, a running etcd or API server may trust only the new CA, even after a rollback has put the old CA back into its CA file.
     /// </summary>
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
 
@@ -155,7 +155,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public void DeleteFiles()
     {
         // The order of deletion matters if this cleanup is interrupted. Delete new-ca.crt first, because a CA rotation counts as in
-        // progress while that file exists. Delete old-ca.crt last, because the next command detects an unfinished cleanup by that file.
+        // progress while that file exists. Delete old-ca.crt last, because a leftover old-ca.crt tells the next command that the cleanup
+        // did not finish.
         string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + Dropped, Old + ".crt"];
         foreach (string file in inOrder)
         {

@@ -3,8 +3,9 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Reads and writes topology.yaml, the copy of the topology in the staging folder. The copy stores the generated initial-cluster-token. A
-/// script that calls New-EtcdTopology on every run therefore keeps the same token, and generates the same files each time.
+/// Reads and writes topology.yaml, the copy of the topology in the staging folder. The copy stores the generated initial-cluster-token.
+/// Because the token is stored, a user's script can call New-EtcdTopology each time it runs, and still get the same token and the same
+/// generated files.
 /// </summary>
 internal static class StagedTopology
 {

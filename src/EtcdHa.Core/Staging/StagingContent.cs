@@ -28,10 +28,11 @@ internal static class StagingContent
     }
 
     /// <summary>
-    /// Lists the CA certificate and the given members' certificates in the staging folder. Skips missing files, and reads no private key.
+    /// Returns the status of the CA certificate and of the given members' certificates in the staging folder. Missing files are skipped. No
+    /// private key is read.
     /// </summary>
-    /// <param name="place">A template for the results. Each result is a copy of this template, and so has the same staging path and other
-    /// common properties.</param>
+    /// <param name="place">A template with the properties that all results share, such as the path of the staging folder. Each result
+    /// starts as a copy of this template.</param>
     public static IEnumerable<EtcdCertificateStatus> Certificates(
         EtcdCertificateStatus place, IEnumerable<EtcdMember> members, CertificateReview review)
     {

@@ -4,11 +4,12 @@ using System.Text;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Reads and writes files below a folder that holds private keys. Symbolic links are never followed, because a link could expose a key to
-/// other users or redirect a write to an unrelated file. Every file is created with its final mode and appears atomically, by a rename.
-/// Files are not synced to disk: after a power loss a file may be empty, which the next cmdlet reports.
+/// Reads and writes files in a folder that holds private keys. Symbolic links are never followed, because a link could expose a key to
+/// other users or redirect a write to an unrelated file. Every file is created with its final permissions under a temporary name, and is
+/// then renamed atomically. Files are not synced to disk, so a file may be empty after a power loss. The next cmdlet that reads such a file
+/// reports the problem.
 /// </summary>
-/// <param name="root">The folder that contains all files.</param>
+/// <param name="root">The folder in which the files are read and written.</param>
 /// <param name="isIgnoredByGit">Whether the folder gets a .gitignore before any file is written.</param>
 internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
 {
@@ -67,8 +68,8 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     public EtcdChange WriteText(string path, string text, bool replace = true)
         => Write(path, Encoding.UTF8.GetBytes(text), secret: false, replace);
 
-    /// <summary>Writes a file, unless it has these bytes already.</summary>
-    /// <param name="secret">True for mode 0600, false for mode 0644. The umask applies to both.</param>
+    /// <summary>Writes a file, unless the file already has the given content.</summary>
+    /// <param name="secret">True to create the file with mode 0600, false for mode 0644. The umask applies to both modes.</param>
     /// <param name="replace">Whether to overwrite an existing file with different content. If false, such a file causes an error.</param>
     public EtcdChange Write(string path, ReadOnlySpan<byte> content, bool secret, bool replace)
     {
@@ -168,7 +169,8 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     });
 
     /// <summary>
-    /// Opens a file that is written in place, such as a journal or a lock. A missing file is created with owner-only permissions.
+    /// Opens a file that is modified directly instead of being replaced atomically, such as a journal or a lock file. If the file is
+    /// missing, it is created with permissions for its owner only.
     /// </summary>
     /// <exception cref="IOException">Another process has locked the file. All other failures throw
     /// <see cref="EtcdStagingException"/>.</exception>

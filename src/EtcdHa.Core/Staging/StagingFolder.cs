@@ -5,11 +5,13 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// The folder on the workstation where all files are generated before they are copied to the hosts. The folder holds private keys, so
-/// folders get mode 0700, keys 0600, and certificates and configurations 0644. Layout: <c>&lt;root&gt;/pki/etcd/ca.{crt,key}</c>,
-/// <c>&lt;root&gt;/&lt;member&gt;/kubeadmcfg.yaml</c> and <c>etcd.yaml</c>, and <c>&lt;root&gt;/&lt;member&gt;/pki/…</c> as in kubeadm's
-/// certificates directory, without <c>ca.key</c>. Certificate requests (<c>.csr</c>) are stored next to the certificates. All classes in
-/// this namespace throw <see cref="EtcdStagingException"/> on file system errors. Different members may be processed concurrently.
+/// <para>The folder on the workstation where all files are generated before they are copied to the hosts. Because it holds private keys,
+/// this folder and its subfolders get mode 0700. Keys get mode 0600. Certificates and configuration files get mode 0644.</para>
+/// <para>The CA is stored in <c>pki/etcd/ca.{crt,key}</c>. Each member has a subfolder with <c>kubeadmcfg.yaml</c>, <c>etcd.yaml</c> and a
+/// <c>pki</c> folder. A member's <c>pki</c> folder has the same layout as kubeadm's certificates directory, but has no <c>ca.key</c>.
+/// Certificate requests (<c>.csr</c>) are stored next to the certificates.</para>
+/// <para>All classes in this namespace throw <see cref="EtcdStagingException"/> on file system errors. The files of different members may
+/// be read and written concurrently.</para>
 /// </summary>
 internal sealed class StagingFolder
 {
@@ -60,8 +62,8 @@ internal sealed class StagingFolder
         .Where(name => name.StartsWith(RetiredCa, StringComparison.Ordinal)).Distinct();
 
     /// <summary>
-    /// Whether an etcd downgrade is in progress, according to a marker file in the staging folder. The file is needed because the cluster
-    /// does not report which etcd version its members ran before the downgrade.
+    /// Whether an etcd downgrade is in progress, according to a marker file in the staging folder. EtcdHa needs the marker file to
+    /// recognize an unfinished downgrade, because etcd does not report which version its members ran earlier.
     /// </summary>
     public bool IsDowngrading
     {
@@ -89,8 +91,9 @@ internal sealed class StagingFolder
         || Files.Folders(Path).Any(folder => CertificateFileNames().Any(name => File.Exists(Join(folder, name))));
 
     /// <summary>
-    /// Checks whether a path is the staging folder's own copy of the topology. An operator's own file may also be named topology.yaml, so
-    /// the name alone does not decide. The file's folder must also contain the CA certificate or a member's kubeadm configuration.
+    /// Checks whether a path points to the copy of the topology that EtcdHa keeps in a staging folder. The file name topology.yaml is not
+    /// enough, because an operator may use that name for another file. The file counts as EtcdHa's copy only if its folder also contains
+    /// the CA certificate or a member's kubeadm configuration.
     /// </summary>
     public bool IsTopology(string path, EtcdTopology topology) => path == TopologyPath
         && (File.Exists(CaCertificatePath) || topology.Members.Any(m => File.Exists(KubeadmConfigPath(m))));
@@ -121,8 +124,8 @@ internal sealed class StagingFolder
     public string RequestPath(EtcdMember member, string name) => Join(CertificatesFolder(member), name + ".csr");
 
     /// <summary>
-    /// Returns where the staging folder stores a certificate or key that is copied to a member's host. These files are in the member's
-    /// subfolder, except for the CA key, which is in the staging folder's top-level pki folder.
+    /// Returns the path in the staging folder of a certificate or key that belongs on a member's host. The CA key is in the staging
+    /// folder's top-level pki folder. All other certificates and keys are in the member's subfolder.
     /// </summary>
     /// <param name="name">The file's path relative to the certificates directory.</param>
     public string HostFilePath(EtcdMember member, string name)
@@ -160,8 +163,8 @@ internal sealed class StagingFolder
 
     /// <summary>
     /// Reads a private key file and returns the private key. <paramref name="publicHalf"/> receives the matching public key. If the file
-    /// does not exist, both keys are null. If the file cannot be parsed, the private key is null, but <paramref name="publicHalf"/> is
-    /// still set.
+    /// does not exist, both results are null. If the file cannot be parsed, the method returns null, and <paramref name="publicHalf"/>
+    /// describes the problem instead of holding a key.
     /// </summary>
     public PrivateKey? ReadKey(string path, out CertificateKey? publicHalf) => ParseKey(Files.Read(path), out publicHalf);
 
@@ -203,8 +206,9 @@ internal sealed class StagingFolder
     }
 
     /// <summary>
-    /// Deletes EtcdHa's files from the staging folder, and then the folders that became empty. Files are recognized by their path, so a
-    /// kubeadm configuration or certificate that a user put at such a path is also deleted. Other files are kept and reported.
+    /// Deletes EtcdHa's files from the staging folder, and then deletes the folders that became empty. Files are recognized only by their
+    /// path. A user's own kubeadm configuration or certificate is therefore also deleted if it has a path that EtcdHa uses. Files at other
+    /// paths are kept, and are listed in the return value.
     /// </summary>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>: another cmdlet is using the folder.</exception>
     public StagingRemoval Remove()
@@ -239,9 +243,9 @@ internal sealed class StagingFolder
     /// <summary>Deletes the files of a member that was renamed or removed. The caller holds the folder's lock.</summary>
     public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), [], []);
 
-    // Throws if the staging folder is actually a machine's real /etc/kubernetes directory, because cleaning up that directory would delete
-    // live files. The directory is recognized by two signs. First, it has no topology.yaml. Second, it has a manifests folder, or its pki
-    // folder contains the private key of a leaf certificate.
+    // Throws if the staging path points to a machine's real /etc/kubernetes directory, because cleaning up that directory would delete
+    // files that are in use. A folder counts as /etc/kubernetes if it has no topology.yaml but has typical Kubernetes content: a manifests
+    // folder, or the private key of a leaf certificate in its pki folder.
     private void RefuseHostsFolder()
     {
         bool hasHostsFiles = Directory.Exists(Join(Path, "manifests"))

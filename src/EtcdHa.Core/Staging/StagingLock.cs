@@ -42,9 +42,9 @@ internal sealed class StagingLock : IDisposable
     {
         try
         {
-            // Deleting a lock file is normally risky, because another process could end up holding the lock of the deleted file.
-            // FileOptions.DeleteOnClose is safe, for two reasons. When closing, .NET deletes the file before it releases the lock. When
-            // opening, .NET retries if the file was deleted just before the lock was acquired.
+            // Deleting a lock file is normally risky: one process could lock the deleted file while another process locks a new file with
+            // the same name. FileOptions.DeleteOnClose avoids this race in two ways. When .NET closes the file, it deletes the file before
+            // it releases the lock. When .NET opens the file, it tries again if the file was deleted just before the lock was acquired.
             string path = Path.Combine(stagingPath, FileName);
             return new StagingLock(new StagingFiles(stagingPath).Open(path, FileShare.None, FileOptions.DeleteOnClose));
         }

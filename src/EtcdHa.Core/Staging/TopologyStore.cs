@@ -8,8 +8,8 @@ namespace EtcdHa.Core.Staging;
 internal static class TopologyStore
 {
     /// <summary>Reads a topology file. Relative paths in the file are resolved against the file's folder.</summary>
-    /// <exception cref="EtcdTopologyException">The file is not a valid topology (the error has the line and column);
-    /// <c>TopologyFileUnreadable</c>: the file cannot be read.</exception>
+    /// <exception cref="EtcdTopologyException">The file is not a valid topology, and the error gives the line and column of the problem. If
+    /// the file cannot be read at all, the error ID is <c>TopologyFileUnreadable</c>.</exception>
     public static EtcdTopology Load(string path) => At(path, TopologyFile.Read(WorkstationFile.Read(path), path));
 
     // Records in the topology the path of the topology file. Also converts the relative paths in the topology to absolute paths, starting
@@ -38,8 +38,8 @@ internal static class TopologyStore
             && Path.GetPathRoot(file)!.Equals(Path.GetPathRoot(root), StringComparison.OrdinalIgnoreCase)
             && Relative(root, file).StartsWith("./", StringComparison.Ordinal);
 
-        // Returns a relative path for a topology file. The path always starts with "./" or "../". Without that prefix, the path "none"
-        // would be parsed as the keyword none, and "~key" would be parsed as a home directory.
+        // Returns a file's relative path in the form in which a topology file stores it. The path always starts with "./" or "../". Without
+        // that prefix, a file named "none" would be mistaken for the keyword none, and a file named "~key" for a home directory.
         static string Relative(string from, string file)
         {
             string relative = Path.GetRelativePath(from, file).Replace(Path.DirectorySeparatorChar, '/');
@@ -51,8 +51,8 @@ internal static class TopologyStore
     {
         IReadOnlyList<string>? Map(IReadOnlyList<string>? files) => files?.Select(map).ToArray();
 
-        // Applies the path conversion to the SSH agent setting, but only if the setting is a socket path. The values "none",
-        // "SSH_AUTH_SOCK" and "$NAME" have a special meaning in ssh_config and are not paths, so they stay unchanged.
+        // Converts the path of the SSH agent's socket in the same way as the topology's other paths. The agent setting can also be "none",
+        // "SSH_AUTH_SOCK" or an environment variable ("$NAME"). These values are not paths, so they stay unchanged.
         string? MapAgent(string? agent)
             => agent is null or "none" or "SSH_AUTH_SOCK" || agent.StartsWith('$') ? agent : map(agent);
         T MapOptions<T>(T ssh)
@@ -85,17 +85,19 @@ internal static class TopologyStore
     /// Edits a topology file in place. Only changed values are edited. Comments, key order, quoting, relative paths, line endings, byte
     /// order mark and file mode are preserved.
     /// </summary>
-    /// <param name="change">Receives the topology as <see cref="Load"/> returns it.</param>
+    /// <param name="change">A function that receives the topology from the file (see <see cref="Load"/>), and returns the changed
+    /// topology.</param>
     /// <exception cref="EtcdTopologyException">The file cannot be read as a topology.</exception>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>: the file is unchanged.</exception>
+    /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>: the file could not be edited, and was left
+    /// unchanged.</exception>
     public static void Update(string path, Func<EtcdTopology, EtcdTopology> change)
     {
         string text = WorkstationFile.Read(path);
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
         EtcdTopology desired = change(old);
 
-        // Make up to two attempts to edit the topology file. The first attempt rewrites only the values that changed. The second attempt
-        // also rewrites unchanged values whose YAML notation in the file differs from EtcdHa's notation.
+        // First try to edit the topology file by rewriting only the values that changed. If that fails, try again, and also rewrite each
+        // unchanged value that EtcdHa would write differently in YAML.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "the file's YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
@@ -114,9 +116,9 @@ internal static class TopologyStore
             }
         }
 
-        // Converts a topology to a YAML tree for editing the existing topology file. EtcdHa normally omits kubeadmApiVersion if it has the
-        // default value. If the existing file sets kubeadmApiVersion, the tree always includes it, so that the field is updated instead of
-        // removed.
+        // Converts a topology to a YAML tree, which is used to edit the existing topology file. EtcdHa normally omits the kubeadmApiVersion
+        // field if the field has its default value. If the existing file already has the field, the tree includes even the default value.
+        // The edit then updates the field instead of removing it.
         YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
             + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
@@ -141,11 +143,11 @@ internal static class TopologyStore
         new(path, WorkstationFile.Read(path));
 
     /// <summary>
-    /// Writes a topology file atomically. An existing file with an equivalent topology is not changed. A file with a different topology is
-    /// edited in place.
+    /// Writes a topology to a file atomically. If the file already holds an equivalent topology, the file is not changed. If the file holds
+    /// a different topology, the file is edited in place.
     /// </summary>
-    /// <exception cref="EtcdStagingException"><c>FileAlreadyExists</c>: a different file exists and <paramref name="replace"/> is false;
-    /// <c>TopologyFileUnwritable</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>FileAlreadyExists</c>: the file exists with different content, and
+    /// <paramref name="replace"/> is false. <c>TopologyFileUnwritable</c>: the file cannot be written.</exception>
     /// <exception cref="EtcdTopologyException"><c>TopologyFileUnreadable</c>: the existing file cannot be read for comparison.</exception>
     public static void Export(EtcdTopology topology, string path, bool withSchema, bool replace)
     {
@@ -165,8 +167,8 @@ internal static class TopologyStore
         }
     }
 
-    // Prepares a topology for export to a file. If EtcdHa has already generated the initial-cluster-token, the exported topology no longer
-    // marks the token as generated. The file therefore stores the token as if the user had chosen it.
+    // Prepares a topology for export to a file. If EtcdHa has already generated an initial-cluster-token, this method clears the topology's
+    // IsTokenGenerated flag. The exported file then stores the token in the same way as a token that the user chose.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

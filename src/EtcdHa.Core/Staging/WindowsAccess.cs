@@ -5,8 +5,9 @@ using System.Security.Principal;
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// The Windows equivalent of modes 0700 and 0600: folders and keys that only the user, Administrators and SYSTEM can open. Otherwise, a
-/// folder outside the user's profile would inherit the drive's permissions, which usually let everyone read.
+/// Creates folders and key files on Windows that only the current user, Administrators and SYSTEM can open. This is the Windows equivalent
+/// of the Unix modes 0700 and 0600. Without these explicit permissions, a folder outside the user's profile would inherit the drive's
+/// permissions, which usually let everyone read the folder.
 /// </summary>
 [SupportedOSPlatform("windows")]
 internal static class WindowsAccess

@@ -45,10 +45,10 @@ internal static class WorkstationFile
     /// Writes a text file atomically, by writing a temporary file and renaming it. Does nothing if the file already has this text. If the
     /// path is a symbolic link, the file that it points to is written.
     /// </summary>
-    /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>TopologyFileUnwritable</c>: the file cannot be written.</exception>
     /// <remarks>
-    /// A new file gets its permissions from the umask, because the text is not secret. An existing file keeps its permissions. With
-    /// <paramref name="keepEncoding"/>, it also keeps its byte order mark.
+    /// A new file gets its permissions from the umask, because the text is not secret. An existing file keeps its permissions. If
+    /// <paramref name="keepEncoding"/> is true, an existing file also keeps its byte order mark.
     /// </remarks>
     public static void WriteAtomically(string path, string text, bool keepEncoding = false)
     {

@@ -43,9 +43,9 @@ public sealed record EtcdBackup : ICompactJson
     public long Length => Snapshot.Length;
 
     /// <summary>
-    /// Whether the backup is verified. This requires that the snapshot passed its integrity check, that no mismatch was found between the
-    /// snapshot's hash and the members' data, and that the snapshot's file size has not changed since the backup. Use
-    /// <c>Test-EtcdSnapshot</c> to verify the file again.
+    /// Whether the backup is verified. A verified backup meets three conditions. First, its snapshot passed the integrity check. Second, no
+    /// mismatch was found between the hash of the snapshot's data and the hash of the members' data. Third, the size of the snapshot file
+    /// has not changed since the backup was made. Use <c>Test-EtcdSnapshot</c> to verify the snapshot file again.
     /// </summary>
     public bool IsVerified
         => Snapshot.Integrity == EtcdSnapshotIntegrity.Verified && Snapshot.HashCheck != EtcdSnapshotHashCheck.Mismatch;

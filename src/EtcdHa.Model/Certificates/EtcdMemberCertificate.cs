@@ -3,8 +3,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa;
 
 /// <summary>
-/// One certificate that an external CA signed and that was imported for a member. The import returns this type while some of the member's
-/// four certificates are still missing. Once the member has all four, the import returns an <see cref="EtcdCertificateSet"/> instead.
+/// A member's certificate that was signed by an external CA and then imported. Each member needs four certificates. Import-EtcdCertificate
+/// returns this type while some of the four are still missing. Once the member has all four, the cmdlet returns an
+/// <see cref="EtcdCertificateSet"/> instead.
 /// </summary>
 public sealed record EtcdMemberCertificate : EtcdCertificate
 {

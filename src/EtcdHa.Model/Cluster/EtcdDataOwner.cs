@@ -12,9 +12,9 @@ public enum EtcdDataOwner
     ThisMember,
 
     /// <summary>
-    /// The etcd data directory has the cluster ID of the topology's cluster. However, its member ID differs from the ID that is computed
-    /// from the topology for this host's member. Either this member joined after the cluster was bootstrapped, or the data belongs to
-    /// another member.
+    /// The etcd data directory belongs to the topology's cluster, but not necessarily to this host's member. The member ID in the data
+    /// differs from the ID that EtcdHa computes for the member from the topology. Either the member joined after the cluster was
+    /// bootstrapped, or the data belongs to another member.
     /// </summary>
     ThisCluster,
 

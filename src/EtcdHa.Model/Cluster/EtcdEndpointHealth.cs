@@ -31,8 +31,8 @@ public sealed record EtcdEndpointHealth : ICompactJson
     public required bool Healthy { get; init; }
 
     /// <summary>
-    /// Whether a linearizable read succeeded, which shows that the member has quorum, regardless of alarms. False if the member responded
-    /// but the read failed, or if it is a learner. Null if the member did not respond.
+    /// Whether the member has quorum. True if a linearizable read on the member succeeded, even if an etcd alarm is active. False if the
+    /// member responded but the read failed, or if the member is a learner. Null if the member did not respond.
     /// </summary>
     public bool? HasQuorum { get; init; }
 
@@ -117,8 +117,9 @@ public sealed record EtcdEndpointHealth : ICompactJson
     public IReadOnlyList<string> Alarms { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>
-    /// A warning if the member ID or cluster ID that the endpoint reported shows that it belongs to a different cluster than the topology
-    /// describes. Empty if the IDs match the topology or cannot be compared. This warning does not make the endpoint unhealthy.
+    /// A warning that the endpoint belongs to a different cluster than the cluster in the topology. EtcdHa detects this from the member ID
+    /// and cluster ID that the endpoint reports. The value is empty if the IDs match the topology or cannot be compared. This warning does
+    /// not make the endpoint unhealthy.
     /// </summary>
     public string Warning { get; init; } = "";
 

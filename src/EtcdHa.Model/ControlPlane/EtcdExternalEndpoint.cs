@@ -1,9 +1,9 @@
 namespace EtcdHa;
 
 /// <summary>
-/// One row in the comparison of a Kubernetes control plane's etcd endpoints with the topology's members. A row describes either a
-/// configured endpoint or a member that is missing from the configuration. If you pipe a row to another cmdlet, that cmdlet works on the
-/// whole cluster, because the row has no <c>Member</c> property.
+/// One row of a report that compares the etcd endpoints of a Kubernetes control plane with the topology's members. A row describes either
+/// an endpoint in the control plane's configuration, or a member that is missing from that configuration. A row has no <c>Member</c>
+/// property. If you pipe a row to another cmdlet, that cmdlet therefore works on the whole cluster, not on one member.
 /// </summary>
 public sealed record EtcdExternalEndpoint : ICompactJson
 {
@@ -19,8 +19,8 @@ public sealed record EtcdExternalEndpoint : ICompactJson
     public required EtcdExternalSource Source { get; init; }
 
     /// <summary>
-    /// The etcd URL that the control plane is configured to use. If this object reports a member that is missing from the control plane's
-    /// configuration, the value is that member's client URL.
+    /// An etcd URL from the Kubernetes control plane's configuration. If this object instead describes an etcd member that is missing from
+    /// that configuration, the value is the missing member's client URL.
     /// </summary>
     public required string Endpoint { get; init; }
 

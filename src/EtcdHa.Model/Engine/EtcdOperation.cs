@@ -1,9 +1,9 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The result of a command that changes a cluster. It contains the overall outcome, the outcome of each part of the command's plan, and the
-/// command's result objects. It contains no secrets. If the command fails, this result is available in the exception's
-/// <see cref="EtcdHaException.Operation"/> property.
+/// The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of
+/// the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in
+/// the exception's <see cref="EtcdHaException.Operation"/> property.
 /// </summary>
 public sealed record EtcdOperation : ICompactJson
 {

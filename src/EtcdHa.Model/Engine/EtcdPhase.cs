@@ -30,8 +30,9 @@ public sealed record EtcdPhase : ICompactJson
     public override string ToString() => $"{Id}: {Outcome}";
 }
 
-/// <summary>One planned change of an <see cref="EtcdPhase"/>.</summary>
-/// <param name="Target">A member's name, a control plane host, <c>cluster</c> or <c>workstation</c>.</param>
+/// <summary>One change that is planned for a stage of a cluster operation (an <see cref="EtcdPhase"/>).</summary>
+/// <param name="Target">What is changed: the name of a member, the name of a control plane host, or the word <c>cluster</c> or
+/// <c>workstation</c>.</param>
 /// <param name="Action">The action on the target, such as <c>restart etcd</c>.</param>
 public sealed record EtcdPhaseChange(string Target, string Action) : ICompactJson
 {

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace EtcdHa;
 
 /// <summary>
-/// The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items
-/// that are already in the desired state have no step.
+/// A plan: the list of steps that will change the workstation and the hosts. A plan is immutable and contains no secrets; private keys
+/// appear only as hashes. The plan has no step for a file or service that is already in the desired state.
 /// </summary>
 public sealed record EtcdPlan : ICompactJson
 {

@@ -4,11 +4,11 @@ using System.Resources;
 namespace EtcdHa;
 
 /// <summary>
-/// The base class of all EtcdHa errors. The texts come from <c>Errors.resx</c>: the key <c>&lt;id&gt;</c> has the message, and
-/// <c>&lt;id&gt;.Action</c> has the recommended action.
+/// The base class of all EtcdHa errors. Each error has two texts in <c>Errors.resx</c>. The message is stored under the error ID, and the
+/// recommended action is stored under the error ID followed by <c>.Action</c>.
 /// </summary>
 /// <param name="cause">The inner exception, if any.</param>
-/// <param name="errorId">The resource key.</param>
+/// <param name="errorId">The error ID.</param>
 /// <param name="arguments">The values for the placeholders in the texts. Must not contain secrets.</param>
 public abstract class EtcdHaException(Exception? cause, EtcdError errorId, object?[] arguments)
     : Exception(Format($"{errorId}", arguments), cause)

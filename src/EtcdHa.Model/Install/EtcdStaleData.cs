@@ -18,8 +18,8 @@ public enum EtcdStaleData
     MoveAside,
 
     /// <summary>
-    /// Reuse an existing etcd data directory if its member ID and cluster ID match the topology, and report an error if they do not. The
-    /// data of an older cluster that had the same IDs also passes this check.
+    /// Reuse an existing etcd data directory if its member ID and cluster ID match the topology. Report an error if the IDs do not match.
+    /// Only the IDs are compared, so data from an earlier cluster with the same IDs is also reused.
     /// </summary>
     Adopt,
 }

@@ -13,8 +13,8 @@ public sealed record EtcdAlarm : ICompactJson
     public string? StagingPath { get; init; }
 
     /// <summary>
-    /// The member that the alarm was raised for; null if no member of the topology has that ID. This happens after a restore, because a
-    /// snapshot keeps the alarms of the original members.
+    /// The member that the alarm was raised for, or null if the alarm's member ID matches no member of the topology. The value can be null
+    /// after a restore, because a snapshot keeps the alarms of the original cluster's members.
     /// </summary>
     public EtcdMember? Member { get; init; }
 

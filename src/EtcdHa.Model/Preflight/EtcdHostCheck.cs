@@ -10,8 +10,8 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     public required EtcdHostCheckKind Check { get; init; }
 
     /// <summary>
-    /// The item that this result is about: a path, a port (<c>2379</c>), or another member and its port (<c>infra1:2380</c>). Empty if the
-    /// preflight check examines only one item per host.
+    /// The item that the preflight check examined. This is a path, a port (<c>2379</c>), or another member and its port
+    /// (<c>infra1:2380</c>). The value is empty for checks that produce only one result per host.
     /// </summary>
     public string Target { get; init; } = "";
 

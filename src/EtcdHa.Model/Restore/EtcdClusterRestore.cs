@@ -35,9 +35,10 @@ public sealed record EtcdClusterRestore : ICompactJson
     public ulong? RestoredTerm { get; init; }
 
     /// <summary>
-    /// The highest etcd revision that is known to have existed before the restore. It was found in the restored data or in the old data on
-    /// a reachable host; an unreachable host may have had a higher revision. If this value exceeds RestoredRevision, the restored cluster
-    /// lacks some writes. Those writes exist only in the old data directories, which the restore renamed.
+    /// The highest etcd revision that is known to have existed before the cluster was restored. The value is the highest revision in the
+    /// restored data and in the old data directories of all reachable hosts. An unreachable host may have had a higher revision. If this
+    /// value exceeds RestoredRevision, the restored cluster lacks some writes. Those writes exist only in the old data directories, which
+    /// were renamed during the restore.
     /// </summary>
     public long NewestKnownRevision { get; init; }
 

@@ -47,8 +47,9 @@ public sealed record EtcdRecoveryOption : ICompactJson
     public ulong? Term { get; init; }
 
     /// <summary>
-    /// When the data that this recovery option uses was written. For a member's data, this is the time of the last write, by the host's
-    /// clock. For a snapshot, this is the time of the backup, or null if that time was not recorded.
+    /// The time of the data that this option would recover the cluster from. If the option uses a member's data directory, the value is the
+    /// time of the last write, according to the host's clock. If the option uses a snapshot, the value is the time of the backup, or null
+    /// if that time was not recorded.
     /// </summary>
     public DateTimeOffset? WrittenAt { get; init; }
 

@@ -1,9 +1,10 @@
 namespace EtcdHa;
 
 /// <summary>
-/// An environment variable of the etcd container. It has either a literal value or the path of a pod field, such as <c>status.podIP</c>,
-/// which the kubelet resolves when it starts the pod. PowerShell converts a string <c>NAME=value</c> (split at the first <c>=</c>) or a
-/// hashtable <c>@{ Name = 'POD_IP'; FieldPath = 'status.podIP' }</c> to this type.
+/// An environment variable of the etcd container. The variable has either a literal value or the path of a pod field, such as
+/// <c>status.podIP</c>. The kubelet reads that field when it starts the pod. PowerShell converts a string such as <c>NAME=value</c> to this
+/// type, splitting it at the first <c>=</c>. PowerShell also converts a hashtable such as
+/// <c>@{ Name = 'POD_IP'; FieldPath = 'status.podIP' }</c>.
 /// </summary>
 public sealed record EtcdEnvironmentVariable : ICompactJson
 {

@@ -1,9 +1,9 @@
 namespace EtcdHa;
 
 /// <summary>
-/// One etcd member: its name, the address that peers and clients use, and the SSH target of its host. PowerShell converts a string
-/// <c>infra0=10.0.0.6</c> to this type. A member with only a name equals any member with that name, so
-/// <c>Where-Object Member -eq infra0</c> works.
+/// An etcd member: its name, the address at which peers and clients reach it, and the SSH target of its host. PowerShell converts a string
+/// such as <c>infra0=10.0.0.6</c> to this type. An object that has only a name is equal to any member with that name. You can therefore
+/// filter by member name, as in <c>Where-Object Member -eq infra0</c>.
 /// </summary>
 public sealed record EtcdMember : ICompactJson
 {

@@ -1,8 +1,9 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The SSH options for one host (<see cref="EtcdSshTarget"/>) or for all hosts of a topology (<see cref="EtcdSshSettings"/>). A null option
-/// of a host falls back to the topology, then to <c>~/.ssh/config</c>, then to OpenSSH's default.
+/// The SSH options for one host (<see cref="EtcdSshTarget"/>) or for all hosts of a topology (<see cref="EtcdSshSettings"/>). If an option
+/// is null for a host, the topology's value is used. If the topology does not set the option either, the value comes from
+/// <c>~/.ssh/config</c>, or finally from OpenSSH's default.
 /// </summary>
 public abstract record EtcdSshOptions : ICompactJson
 {
@@ -25,9 +26,9 @@ public abstract record EtcdSshOptions : ICompactJson
     public bool? IdentitiesOnly { get; init; }
 
     /// <summary>
-    /// Which ssh-agent to use. Specify the path of the agent's socket or pipe, or <c>none</c> to use no agent. The value
-    /// <c>SSH_AUTH_SOCK</c> reads the path from the environment variable of that name, and is the default. On Windows, the pipe of the
-    /// OpenSSH agent is used by default if that variable is not set.
+    /// Which ssh-agent to use. Specify the path of the agent's socket or pipe, or <c>none</c> to use no agent. The default value is
+    /// <c>SSH_AUTH_SOCK</c>, which means that the path is read from the SSH_AUTH_SOCK environment variable. On Windows, if that variable is
+    /// not set, the default is the named pipe of the OpenSSH agent.
     /// </summary>
     public string? IdentityAgent { get; init; }
 

@@ -13,10 +13,12 @@ public sealed record EtcdSshTarget : EtcdSshOptions
     /// <summary>The port sshd listens on when none is given.</summary>
     public const int DefaultPort = 22;
 
-    /// <summary>Creates a target for a host.</summary>
-    /// <param name="hostName">IPv4 or IPv6 address or DNS name.</param>
-    /// <param name="port">The TCP port, 1 to 65535. Null falls back to the topology, then ssh_config, then 22.</param>
-    /// <param name="userName">The user to log in as. Null falls back to the topology, then ssh_config, then the current user.</param>
+    /// <summary>Creates an SSH target for a host.</summary>
+    /// <param name="hostName">The host's IPv4 address, IPv6 address or DNS name.</param>
+    /// <param name="port">The TCP port, 1 to 65535. If null, the port is taken from the topology or else from ssh_config. If neither sets a
+    /// port, port 22 is used.</param>
+    /// <param name="userName">The user to log in as. If null, the user is taken from the topology or else from ssh_config. If neither sets
+    /// a user, the name of the current local user is used.</param>
     public EtcdSshTarget(string hostName, int? port, string? userName)
     {
         HostName = hostName;

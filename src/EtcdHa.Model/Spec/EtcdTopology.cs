@@ -116,16 +116,16 @@ public sealed record EtcdTopology : ICompactJson
     public string? InitialClusterToken { get; init; }
 
     /// <summary>
-    /// Whether <c>New-EtcdTopology</c> generated the initial-cluster-token. If so, and the staging folder already has a token for the same
-    /// members, cmdlets use the staging folder's token instead. Running the same installation commands again therefore generates identical
-    /// files.
+    /// Whether <c>New-EtcdTopology</c> generated the initial-cluster-token. If the staging folder already has a token for the same members,
+    /// cmdlets use that stored token instead of the newly generated token. As a result, running the same installation commands a second
+    /// time generates the same files as the first time.
     /// </summary>
     public bool IsTokenGenerated { get; init; }
 
     /// <summary>
-    /// The cluster's ID, in lower-case hex as etcdctl prints it; null if the cluster has not been installed yet. The ID is recorded when a
-    /// newly installed cluster first becomes healthy, and a restore changes it. Once the ID is set, manifests say
-    /// <c>initial-cluster-state=existing</c>, and only a restore may bootstrap the cluster.
+    /// The cluster's ID, in lower-case hex as etcdctl prints it; null if the cluster has not been installed yet. EtcdHa records the ID when
+    /// a newly installed cluster first becomes healthy. Restoring the cluster from a snapshot changes the ID. Once the ID is set, EtcdHa
+    /// generates manifests with <c>initial-cluster-state=existing</c>, and bootstraps the cluster again only during a restore.
     /// </summary>
     public string? ClusterId { get; init; }
 
@@ -133,8 +133,8 @@ public sealed record EtcdTopology : ICompactJson
     public EtcdSshSettings Ssh { get; init; } = new();
 
     /// <summary>
-    /// The control plane hosts, whose API servers use this cluster. <c>Copy-EtcdClientFiles</c> adds each host that it copies files to. If
-    /// null, the hosts recorded in the staging folder are used, if there are any.
+    /// The control plane hosts whose API servers use this etcd cluster. When <c>Copy-EtcdClientFiles</c> copies files to a host, it adds
+    /// that host to this list. If the list is null, EtcdHa uses any control plane hosts that are recorded in the staging folder.
     /// </summary>
     public IReadOnlyList<EtcdSshTarget>? ControlPlane { get; init => field = IndexedList.Of(value); }
 

@@ -49,8 +49,9 @@ public sealed record EtcdClusterStatus : ICompactJson
     public ulong? Lag { get; init; }
 
     /// <summary>
-    /// The earliest expiry time, in UTC, of the CA, the API servers' client certificates, and the members' server and peer certificates;
-    /// null if unknown. <c>Get-EtcdCertificate</c> lists all certificates.
+    /// The time, in UTC, at which the first of the cluster's certificates expires; null if unknown. The value covers the CA certificate,
+    /// the API servers' client certificates, and the members' server and peer certificates. To list all certificates, use
+    /// <c>Get-EtcdCertificate</c>.
     /// </summary>
     public DateTimeOffset? CertificateNotAfter { get; init; }
 

@@ -21,8 +21,8 @@ public sealed record EtcdHealthReport : ICompactJson
     public required IReadOnlyList<string> OutputLines { get; init => field = IndexedList.Of(value); }
 
     /// <summary>
-    /// The lines that etcdctl would write to standard error. With the etcdctl v3 API, these lines name the unhealthy endpoints and end with
-    /// the overall error. With the v2 API, the list is empty.
+    /// The lines that etcdctl's health check would write to standard error. With the etcdctl v3 API, the lines name the unhealthy
+    /// endpoints, and the last line is an error message for the whole check. With the v2 API, the list is empty.
     /// </summary>
     public required IReadOnlyList<string> ErrorLines { get; init => field = IndexedList.Of(value); }
 

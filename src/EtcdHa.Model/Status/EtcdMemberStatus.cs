@@ -46,8 +46,8 @@ public sealed record EtcdMemberStatus : ICompactJson
     public string ContainerId { get; init; } = "";
 
     /// <summary>
-    /// Indicates which member and cluster own the etcd data on this member's host; null if the host could not be inspected. The owner is
-    /// found by comparing the member ID and cluster ID in the data with those of the running cluster.
+    /// Indicates which member and cluster the etcd data on this member's host belongs to; null if the host could not be inspected. EtcdHa
+    /// determines this by comparing the member ID and cluster ID in the data directory with the IDs in the running cluster.
     /// </summary>
     public EtcdDataOwner? Data { get; init; }
 

@@ -4,8 +4,9 @@ using System.Security;
 namespace EtcdHa.Async;
 
 /// <summary>
-/// Thread-safe access to the PowerShell pipeline that keeps the order of the calls. Writes return immediately, and prompts wait for the
-/// answer. After the command is stopped, writes are ignored and prompts are cancelled.
+/// Lets any thread write to the PowerShell pipeline and prompt the user. The calls are processed in the order in which they were made.
+/// Methods that write return immediately. Methods that prompt wait for the user's answer. After the cmdlet is stopped, writes are ignored
+/// and prompts are cancelled.
 /// </summary>
 internal interface IPipeline
 {
@@ -50,15 +51,16 @@ internal interface IPipeline
     /// <summary>Calls ShouldProcess on the pipeline thread with a custom description, question and caption.</summary>
     Task<bool> ShouldProcessAsync(string description, string question, string caption);
 
-    /// <summary>Prompts for a secret on the pipeline thread, without echoing the input.</summary>
-    /// <param name="question">The question, without colon.</param>
+    /// <summary>Prompts the user for a secret, without echoing the input. The prompt runs on PowerShell's pipeline thread.</summary>
+    /// <param name="question">The text of the prompt, without a trailing colon.</param>
     /// <returns>The answer, which can be empty; null if the PowerShell host is not interactive.</returns>
     Task<SecureString?> PromptForSecretAsync(string question);
 
     /// <summary>
-    /// Runs a user-supplied script block, program or function on the pipeline thread. Its output is written as verbose text.
+    /// Runs a user-supplied command (a script block, program or function) on PowerShell's pipeline thread. The command's output is written
+    /// to the verbose stream.
     /// </summary>
-    /// <returns>Null on success. Otherwise, the error that the command threw or its nonzero exit code.</returns>
+    /// <returns>Null if the command succeeded. If the command failed, a text with its error message or its nonzero exit code.</returns>
     Task<string?> CallAsync(object command, string argument);
 
     /// <summary>Ends the command with a terminating error. Can be called from any thread.</summary>

@@ -11,9 +11,9 @@ namespace EtcdHa.Async;
 /// Runs a cmdlet's asynchronous code on the thread pool. Every PowerShell call that this code makes is forwarded, in order, to the pipeline
 /// thread, because PowerShell allows these calls only on that thread.
 /// </summary>
-/// <param name="work">Cancelled when the asynchronous code must stop, for any reason.</param>
-/// <param name="stop">Cancelled by Ctrl+C. Only this class listens to this token, so a slow cancellation callback in the asynchronous code
-/// cannot delay the response to Ctrl+C.</param>
+/// <param name="work">The token source that is cancelled whenever the asynchronous code must stop.</param>
+/// <param name="stop">The token that Ctrl+C cancels. The asynchronous code never receives this token, so its cancellation callbacks cannot
+/// delay the response to Ctrl+C.</param>
 internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource work, CancellationToken stop) : IPipeline
 {
     /// <summary>

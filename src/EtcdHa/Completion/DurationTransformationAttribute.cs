@@ -14,7 +14,10 @@ public class DurationTransformationAttribute : ArgumentTransformationAttribute
     /// <summary>Whether a duration that is given as a number without a unit, such as 30, is read as seconds.</summary>
     private protected virtual bool BareIsSeconds => false;
 
-    /// <summary>Parses a kubeadm duration or the .NET format <c>d.hh:mm:ss</c>. Returns a TimeSpan unchanged.</summary>
+    /// <summary>
+    /// Converts a parameter's argument to a TimeSpan. The argument can be a kubeadm duration, such as <c>1h30m</c>, or text in the .NET
+    /// format <c>d.hh:mm:ss</c>. An argument that is already a TimeSpan is returned unchanged.
+    /// </summary>
     /// <exception cref="ArgumentTransformationMetadataException">The argument is a number without a unit, or is not a duration.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {

@@ -8,8 +8,9 @@ namespace EtcdHa.Completion;
 public sealed class EtcdVariableTransformationAttribute : ArgumentTransformationAttribute
 {
     /// <summary>
-    /// Converts a hashtable of names and values to one environment variable per entry. Any other input is returned unchanged for PowerShell
-    /// to convert. That includes a hashtable with a <c>Name</c> key, which describes a single variable.
+    /// Converts a hashtable to a list of environment variables, one for each entry of the hashtable. A hashtable with a <c>Name</c> key is
+    /// an exception, because it describes a single variable. Such a hashtable, and any input that is not a hashtable, is returned unchanged
+    /// so that PowerShell can convert it.
     /// </summary>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is IDictionary map && !map.Contains(nameof(EtcdEnvironmentVariable.Name))

@@ -5,8 +5,9 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Completion;
 
 /// <summary>
-/// Provides tab completion for etcd image tags. It offers the tags that kubeadm has used by default, newest first. If -KubernetesVersion is
-/// specified, kubeadm's tags are limited to those for that Kubernetes minor version.
+/// Provides tab completion for etcd image tags. The completer offers kubeadm's default etcd tags for all Kubernetes versions, newest first.
+/// If -KubernetesVersion is specified, it offers kubeadm's default tags for that Kubernetes minor version only. In both cases, it also
+/// offers the etcd versions that EtcdHa recommends.
 /// </summary>
 public sealed class ImageTagCompleter : ValueCompleter
 {

@@ -11,10 +11,11 @@ namespace EtcdHa.Completion;
 public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribute
 {
     /// <summary>
-    /// Converts each hashtable in a parameter's value to an object. The object is created by the cmdlet that this attribute names, such as
-    /// New-EtcdMember, with the hashtable's entries as arguments. Values that are not hashtables are left for PowerShell to convert.
+    /// Converts each hashtable in a parameter's value to an object. To create the object, this method calls the cmdlet given to the
+    /// attribute's constructor, such as New-EtcdMember. The hashtable's entries become the arguments of that cmdlet. Values that are not
+    /// hashtables are left for PowerShell to convert.
     /// </summary>
-    /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the parameters.</exception>
+    /// <exception cref="ArgumentTransformationMetadataException">The called cmdlet rejects the hashtable's entries.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 

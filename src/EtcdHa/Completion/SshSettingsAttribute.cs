@@ -11,8 +11,8 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
     /// <summary>
     /// Converts a hashtable argument to SSH settings. An argument that is not a hashtable is returned unchanged, for PowerShell to convert.
     /// </summary>
-    /// <exception cref="ArgumentTransformationMetadataException">New-EtcdSshTarget rejects the hashtable, or the hashtable contains a
-    /// secret.</exception>
+    /// <exception cref="ArgumentTransformationMetadataException">The hashtable's entries are not valid parameters for New-EtcdSshTarget, or
+    /// the hashtable contains a secret.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         if (inputData.Unwrapped() is not IDictionary given)

@@ -14,23 +14,24 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     public bool RefusesMemberResults { get; set; }
 
     /// <summary>
-    /// Whether the cmdlet's first positional argument can be something other than a topology, as in
-    /// <c>$topology | Backup-EtcdCluster ./backups</c>. If so, a string is treated as a topology path only if it ends in .yaml or .yml, or
-    /// names an existing topology file.
+    /// Whether the cmdlet's first positional argument can be something other than a topology. For example, the argument is a backup folder
+    /// in <c>$topology | Backup-EtcdCluster ./backups</c>. If this property is true, a string counts as a topology path only if the string
+    /// ends in .yaml or .yml, or names an existing topology file.
     /// </summary>
     public bool SharesPosition { get; set; }
 
     /// <summary>
-    /// Whether the cmdlet's first positional argument can be either a topology file or a YAML output file. The extension .yaml does not
-    /// tell these two kinds of file apart. The argument is therefore treated as a topology file only if the file's content is a topology.
+    /// Whether the cmdlet's first positional argument can be either a topology file to read or a YAML file to write. Both kinds of file end
+    /// in .yaml. If this property is true, the argument therefore counts as a topology file only if the file contains a topology.
     /// </summary>
     public bool OtherIsYamlFile { get; set; }
 
     /// <summary>
-    /// Reads a topology file if the argument is a path (a string or FileInfo). Any other argument is left for PowerShell to convert.
+    /// Converts a cmdlet argument to a topology. If the argument is a path (a string or FileInfo), the topology is read from that file. An
+    /// argument of any other type is left for PowerShell to convert.
     /// </summary>
-    /// <exception cref="ArgumentTransformationMetadataException">The file is not a topology, or the argument is a deserialized object, for
-    /// example from a job or remoting.</exception>
+    /// <exception cref="ArgumentTransformationMetadataException">The file does not contain a topology, or the argument is a deserialized
+    /// object, such as the output of a job or a remote session.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
         try

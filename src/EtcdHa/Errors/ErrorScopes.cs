@@ -8,8 +8,8 @@ internal static class ErrorScopes
     /// <summary>Ends the command with an error. With -ErrorAction Stop, it also ends the script.</summary>
     public static void Terminate(this Cmdlet cmdlet, ErrorRecord error)
     {
-        // If the user passed -ErrorAction Stop, call WriteError, because PowerShell then stops the whole script. Calling only
-        // ThrowTerminatingError would end just the current statement, despite -ErrorAction Stop.
+        // If the user passed -ErrorAction Stop, the error should stop the whole script. WriteError has that effect, so call it first.
+        // ThrowTerminatingError alone would end only the current statement, even with -ErrorAction Stop.
         if (cmdlet is PSCmdlet command && command.MyInvocation.BoundParameters.GetValueOrDefault("ErrorAction") is ActionPreference.Stop)
         {
             cmdlet.WriteError(error);

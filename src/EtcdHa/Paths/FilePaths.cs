@@ -7,8 +7,9 @@ namespace EtcdHa.Paths;
 internal static class FilePaths
 {
     /// <summary>Returns the existing files and folders that a <c>-Path</c> or <c>-LiteralPath</c> value matches.</summary>
-    /// <param name="path">The path; with wildcards unless <paramref name="literal"/>.</param>
-    /// <exception cref="EtcdStagingException"><c>PathNotFound</c> or <c>PathNotFileSystem</c>.</exception>
+    /// <param name="path">The path to resolve. Wildcards are expanded unless <paramref name="literal"/> is true.</param>
+    /// <exception cref="EtcdStagingException">The path does not exist (<c>PathNotFound</c>) or is not a file system path
+    /// (<c>PathNotFileSystem</c>).</exception>
     public static IReadOnlyList<string> Existing(PSCmdlet cmdlet, string path, bool literal)
     {
         if (literal)

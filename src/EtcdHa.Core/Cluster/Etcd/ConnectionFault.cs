@@ -79,9 +79,9 @@ internal static partial class ConnectionFault
         { Alert: (>= TlsAlert.BadCertificate and <= TlsAlert.CertificateUnknown) or TlsAlert.UnknownCa or TlsAlert.AccessDenied }
             or { Alert: TlsAlert.CertificateRequired } => TlsFailure.CertificateRefused,
 
-        // TLS 1.2 has no dedicated alert for a missing client certificate, so servers send handshake_failure. If that alert arrives after
-        // the client has answered the server's hello, the client certificate was refused. If it arrives before that, client and server have
-        // no cipher suite in common.
+        // In TLS 1.2, the handshake_failure alert has two meanings. If the alert arrives after the client has answered the server's hello,
+        // the client certificate is missing or was refused; TLS 1.2 has no dedicated alert for a missing certificate. If the alert arrives
+        // earlier, client and server have no cipher suite in common.
         { Alert: TlsAlert.HandshakeFailure, HasClientAnswered: true } => TlsFailure.CertificateRefused,
         { Alert: not (null or TlsAlert.CloseNotify) } => TlsFailure.OtherAlert,
 

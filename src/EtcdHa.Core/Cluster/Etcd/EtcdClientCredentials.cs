@@ -100,8 +100,9 @@ internal sealed class EtcdClientCredentials : IDisposable
     }
 
     /// <summary>
-    /// Creates the error for a client private key that could not be loaded. .NET throws the same exceptions for an invalid key and for a
-    /// failure of the operating system, so this method checks the key to find out which happened.
+    /// Creates the error for a client private key that could not be loaded. The cause is either an invalid key or a failure of the
+    /// operating system, and .NET throws the same exceptions for both. This method therefore validates the key itself to determine the
+    /// cause.
     /// </summary>
     internal static EtcdCertificateException KeyError(Exception error, X509Certificate2 certificate, ReadOnlySpan<char> keyPem)
     {
@@ -141,7 +142,7 @@ internal sealed class EtcdClientCredentials : IDisposable
     }
 
     /// <summary>
-    /// Returns a copy of the certificate whose private key is in a Windows key store. Schannel, the TLS library of Windows, cannot use a
+    /// Copies a certificate, and stores the copy's private key in a Windows key store. Schannel, the TLS library of Windows, cannot use a
     /// private key that exists only in memory. The copy is made by exporting and importing the certificate as PKCS#12.
     /// </summary>
     private static X509Certificate2 ForSchannel(X509Certificate2 certificate)

@@ -104,8 +104,9 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Checks whether a client port or peer port accepts the client certificate, by requesting /version. Only a response confirms this,
-    /// because in TLS 1.3 the handshake also appears to succeed for a client that is then refused.
+    /// Checks whether an etcd member accepts a client certificate on its client port or peer port. The method requests /version and waits
+    /// for the response. A successful handshake is not enough: with TLS 1.3, a server rejects a certificate only after the handshake
+    /// appears complete to the client.
     /// </summary>
     /// <returns>False if the server closed the connection.</returns>
     /// <exception cref="EtcdConnectionException">The server is unreachable, timed out, or has an untrusted certificate.</exception>
@@ -128,9 +129,10 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Returns the cluster version, such as <c>3.5.0</c>, which is the lowest version of any member. The gRPC API does not report it.
+    /// Asks a member for etcd's cluster version, such as <c>3.5.0</c>. The cluster version is the lowest etcd version among the members.
+    /// This method requests /version over HTTP, because the gRPC API does not report the cluster version.
     /// </summary>
-    /// <returns>Null if the member did not report the version.</returns>
+    /// <returns>Null if the member did not report the cluster version.</returns>
     /// <exception cref="EtcdConnectionException">The member is unreachable, timed out, or has an untrusted certificate.</exception>
     public static Task<string?> ClusterVersionAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)

@@ -4,8 +4,9 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// Formats health results like etcdctl v2 and v3, with their exit codes (etcd: etcdctl/ctlv2/command/cluster_health.go,
-/// etcdctl/ctlv3/command/ep_command.go and printer*.go). Only the error text differs: it may be more detailed than etcdctl's.
+/// Formats health results in the same way as etcdctl v2 and v3, and provides the exit code that etcdctl would return. The only difference
+/// is that error messages may be more detailed than in etcdctl. The formats come from these etcd source files:
+/// etcdctl/ctlv2/command/cluster_health.go, etcdctl/ctlv3/command/ep_command.go and printer*.go.
 /// </summary>
 internal static class EtcdctlReport
 {
@@ -85,9 +86,9 @@ internal static class EtcdctlReport
         }
     }
 
-    // Returns the member ID to print in the health output. An unreachable member cannot report its ID. etcdctl would ask the other members,
-    // but this method computes the ID from the topology, as etcd does for a new cluster. If the ID cannot be computed, returns the member
-    // name or "unknown".
+    // Returns the member ID to print in the health output. An unreachable member cannot report its own ID. For such a member, this method
+    // computes the ID from the topology, with the formula that etcd uses for a new cluster. (etcdctl would ask the other members instead.)
+    // If the ID cannot be computed, the result is the member's name or "unknown".
     private static string MemberId(EtcdEndpointHealth row) => row.MemberId
         ?? (row is { Topology: { } topology, Member: { } member } && EtcdIds.AreKnown(topology)
             ? EtcdIds.Hex(EtcdIds.MemberId(topology, member))

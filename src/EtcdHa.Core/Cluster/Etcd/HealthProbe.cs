@@ -46,8 +46,9 @@ internal sealed class HealthProbe(
     }
 
     /// <summary>
-    /// Checks the health of a member that is not in the topology, if necessary through SSH tunnels to the topology's hosts. Only a response
-    /// with the member's own ID counts, because a URL such as https://127.0.0.1:2379 leads to a different member on each host.
+    /// Checks the health of a member that is not in the topology. If necessary, the request is sent through SSH tunnels to the topology's
+    /// hosts. A client URL such as https://127.0.0.1:2379 leads to a different member on each host, so a response is accepted only if it
+    /// contains the ID of the member being checked.
     /// </summary>
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdTopology topology, EtcdClusterMember listed, EtcdAccess access, CancellationToken cancellationToken)
@@ -55,8 +56,8 @@ internal sealed class HealthProbe(
         EtcdEndpointHealth last = Failed(string.Join(',', listed.ClientUrls), "the member advertises no https client URL");
         foreach (Uri url in listed.ClientUrls.Select(u => new Uri(u)).Where(u => u.Scheme == Uri.UriSchemeHttps))
         {
-            // Query the member's client URL once through each host's SSH tunnel. Send the queries in parallel, so that an unresponsive host
-            // causes no delay. Return the first response that contains this member's ID.
+            // Query the member's client URL through the SSH tunnel of every host. Send these queries in parallel, so that an unresponsive
+            // host causes no delay. Return the first response that contains the ID of the member being checked.
             IEnumerable<EtcdMember> hosts = topology.Members.Take(through is null ? 1 : topology.Members.Count);
             List<Task<EtcdEndpointHealth>> answers = [.. hosts.Select(host => QueryAsync(topology, host, url, access, cancellationToken))];
             while (answers.Count > 0)
@@ -78,7 +79,7 @@ internal sealed class HealthProbe(
 
     /// <summary>Returns etcd's member list, as the given member reports it.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>.</exception>
-    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
+    /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task<IReadOnlyList<EtcdClusterMember>> ListMembersAsync(
         EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
@@ -89,7 +90,7 @@ internal sealed class HealthProbe(
 
     /// <summary>Asks the current leader to transfer the leadership to the member with the given ID.</summary>
     /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
-    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
+    /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task MoveLeaderAsync(
         EtcdTopology topology, EtcdMember leader, string targetId, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
@@ -106,7 +107,7 @@ internal sealed class HealthProbe(
     /// Asks the given member to change etcd's member list: to add, promote or remove a member, or to update a member's peer URL.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>.</exception>
-    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
+    /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task ChangeMembersAsync(
         EtcdTopology topology, EtcdMember member, MemberChange change, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
@@ -121,7 +122,7 @@ internal sealed class HealthProbe(
 
     /// <summary>Returns the hash of a member's data at the given revision.</summary>
     /// <exception cref="EtcdClusterException"><c>EtcdHashFailed</c>.</exception>
-    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
+    /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task<EtcdDataHash> HashAsync(
         EtcdTopology topology, EtcdMember member, long revision, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(
@@ -195,7 +196,7 @@ internal sealed class HealthProbe(
 
     /// <summary>Downloads a snapshot from a member into a stream.</summary>
     /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>.</exception>
-    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
+    /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task SaveSnapshotAsync(
         EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, EtcdAccess access,
         CancellationToken cancellationToken)
@@ -211,7 +212,7 @@ internal sealed class HealthProbe(
 
     /// <summary>Sends an etcd API request to one member.</summary>
     /// <exception cref="EtcdClusterException">The request failed. <paramref name="call"/> specifies which error ID is reported.</exception>
-    /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
+    /// <exception cref="EtcdSshException">The request uses an SSH tunnel, and the SSH host is unreachable.</exception>
     public Task<T> CallAsync<T>(
         EtcdTopology topology, EtcdMember member, EtcdCall<T> call, EtcdAccess access, CancellationToken cancellationToken)
         => CallAsync(

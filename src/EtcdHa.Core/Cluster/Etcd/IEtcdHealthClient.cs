@@ -4,12 +4,13 @@ namespace EtcdHa.Core.Cluster.Etcd;
 internal interface IEtcdHealthClient
 {
     /// <summary>
-    /// Checks one endpoint over a new connection, like <c>etcdctl endpoint health</c> in 3.5 and later. The endpoint is healthy if a
-    /// linearizable read succeeds (or returns "permission denied") and the cluster has no alarm. The same rule applies to 3.4 members,
-    /// although etcdctl 3.4 ignores alarms. The result includes the member's status, even without quorum.
+    /// Checks the health of one etcd endpoint over a new connection, like <c>etcdctl endpoint health</c> in etcd 3.5 and later. The
+    /// endpoint is healthy if a linearizable read succeeds (or returns "permission denied") and the cluster has no alarm. Unlike etcdctl
+    /// 3.4, this method also takes alarms into account for etcd 3.4 members. The returned object includes the member's status, even if the
+    /// cluster has no quorum.
     /// </summary>
     /// <param name="commandTimeout">The timeout of the whole check: more than zero, at most one day. Null means 5 s, as in etcdctl.</param>
-    /// <returns>Always a result. A failure is reported in <see cref="EtcdEndpointHealth.Error"/>.</returns>
+    /// <returns>The health of the endpoint. A failed check does not throw; it sets <see cref="EtcdEndpointHealth.Error"/>.</returns>
     Task<EtcdEndpointHealth> CheckAsync(
         EtcdEndpoint endpoint,
         EtcdClientCredentials credentials,
@@ -40,7 +41,10 @@ internal interface IEtcdHealthClient
         TimeSpan? commandTimeout = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Sends a membership change once, without retries. Any voter forwards the change to the leader.</summary>
+    /// <summary>
+    /// Sends a membership change to one member, without retries. The member can be any voting member, because etcd forwards the change to
+    /// the leader.
+    /// </summary>
     /// <param name="commandTimeout">The timeout of the whole call: more than zero, at most one day. Null means 5 s.</param>
     /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>: the member returned an error, or the call timed out. After a
     /// timeout the change may still have been applied.</exception>

@@ -33,9 +33,9 @@ internal sealed class MetricsPage
     private DateTimeOffset At { get; }
 
     /// <summary>
-    /// The period that the counter values on this metrics page cover. If this page was created with an earlier scrape as its baseline, the
-    /// period starts at that scrape. Without a baseline, the period starts when etcd started, and is null if etcd does not report its start
-    /// time.
+    /// The length of time over which this scrape of etcd's metrics measures its counters. If an earlier scrape was supplied as a baseline,
+    /// this is the time between the two scrapes. Without a baseline, this is the time since etcd started, or null if etcd does not report
+    /// its start time.
     /// </summary>
     public TimeSpan? CountedPeriod => _earlier is not null ? At - _earlier.At
         : Gauge(StartTime) is { } start ? At - DateTimeOffset.UnixEpoch.AddSeconds(start)

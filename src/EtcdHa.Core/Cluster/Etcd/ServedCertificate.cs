@@ -4,8 +4,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace EtcdHa.Core.Cluster.Etcd;
 
 /// <summary>
-/// Reads the certificate that an etcd client port or peer port presents. The server sends it before requesting the client's certificate, so
-/// neither a client certificate nor a quorum is needed.
+/// Reads the certificate that etcd presents on its client port or peer port. In the TLS handshake, etcd sends its own certificate before it
+/// asks for a client certificate. Reading etcd's certificate therefore needs no client certificate. It also works if the cluster has no
+/// quorum.
 /// </summary>
 internal static class ServedCertificate
 {
@@ -29,8 +30,8 @@ internal static class ServedCertificate
                 shown = string.Concat(all.DistinctBy(c => c.Thumbprint).Select(c => c.ExportCertificatePem() + "\n"));
                 return true;
             },
-            // Capture the server's certificate here as well as in the certificate validation callback. With TLS 1.2, the validation
-            // callback may never run, because the server first rejects a client that has no certificate.
+            // Capture the server's certificate in this callback too, because the certificate validation callback may never run. With TLS
+            // 1.2, the server rejects a client that has no certificate before the client calls its validation callback.
             LocalCertificateSelectionCallback = (_, _, _, certificate, _) =>
             {
                 shown ??= (certificate as X509Certificate2)?.ExportCertificatePem();

@@ -31,8 +31,8 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
     public TlsAlert? Alert { get; private set; }
 
     /// <summary>
-    /// True if the server's last TLS record looks like an encrypted alert. A normal close looks the same, so this indicates a failure only
-    /// if the TLS library has also thrown an exception.
+    /// Whether the server's last TLS record looks like an encrypted alert. A server that closes the connection normally sends a record that
+    /// looks the same. A true value therefore indicates a failure only if the TLS library has also thrown an exception.
     /// </summary>
     public bool EndsWithEncryptedAlert { get; private set; }
 

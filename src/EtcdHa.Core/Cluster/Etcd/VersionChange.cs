@@ -24,8 +24,9 @@ internal static class VersionChange
             }
         });
 
-    /// <summary>Checks whether the cluster can be downgraded to a version. Changes nothing.</summary>
-    /// <param name="target">The target etcd minor version, such as <c>3.5</c>. It must be directly below the cluster version.</param>
+    /// <summary>Checks whether the cluster can be downgraded to the given etcd version. Changes nothing.</summary>
+    /// <param name="target">The etcd minor version to downgrade to, such as <c>3.5</c>. It must be exactly one minor version below the
+    /// cluster's current etcd version.</param>
     public static EtcdCall<bool> ValidateDowngrade(string target)
         => Downgrade(DowngradeRequest.Types.DowngradeAction.Validate, target);
 

@@ -101,9 +101,9 @@ internal sealed class ClusterObserver(
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
     ];
 
-    // Matches an entry of etcd's member list to a member of the topology. Four criteria are tried in order: the peer URL, the member name,
-    // the member ID that the member's endpoint reports, and the --name flag of etcd on the member's host. If two endpoints report the same
-    // member ID, they are treated as one member.
+    // Matches an entry of etcd's member list to a member of the topology. The method first compares peer URLs, and then member names. Next,
+    // it compares the entry's ID with the member ID that each endpoint reports. Finally, it compares the entry's name with the --name flag
+    // of etcd on each host. Two endpoints that report the same member ID are treated as one member.
     private async Task<EtcdQuorumMember> OfListAsync(
         EtcdClusterMember entry, IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId,
         CancellationToken cancellationToken)

@@ -48,8 +48,8 @@ internal sealed record ClusterView
     /// <summary>
     /// Checks whether the cluster has had no quorum for so long that a leader election or a brief overload cannot be the cause.
     /// </summary>
-    /// <param name="stabilityPeriod">The minimum time without a quorum. This time applies if a majority of the voters is known to be down.
-    /// If a majority may still be running, the minimum time is six times as long.</param>
+    /// <param name="stabilityPeriod">How long the quorum must have been missing if a majority of the voters is known to be down. If a
+    /// majority may still be running, the quorum must have been missing for six times this period.</param>
     public bool IsQuorumLost(TimeSpan stabilityPeriod)
         => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
 
@@ -70,9 +70,9 @@ internal sealed record ClusterView
         => member.ServingState == EtcdServingState.Serving || member is { IsLearner: true, Health.Healthy: true };
 
     /// <summary>
-    /// The etcd minor version whose format the stored data has, such as 5 for etcd 3.5. Members that run etcd 3.6 or later report this
-    /// value as their storage version. For older clusters, the lowest etcd version among the members is used. Null if no member reported a
-    /// version.
+    /// The version of the cluster's data format, as an etcd minor version: 5 means the format of etcd 3.5. Members that run etcd 3.6 or
+    /// later report this value as their storage version. For older clusters, the value is the lowest etcd minor version among the members.
+    /// Null if no member reported a version.
     /// </summary>
     public int? DataMinor => Quorum.Members.Max(m => EtcdImage.MinorOf(m.Health?.StorageVersion))
         ?? Quorum.Members.Min(m => EtcdImage.MinorOf(m.Health?.Version));

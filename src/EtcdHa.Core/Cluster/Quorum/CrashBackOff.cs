@@ -6,15 +6,16 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Starts members whose etcd is waiting in the kubelet's CrashLoopBackOff, which lasts up to five minutes. The kubelet tracks this back-off
-/// per pod UID, and the UID stays the same while the manifest is unchanged. The back-off therefore continues after the cause of the crash
-/// is fixed, and even a deliberate restart counts as a crash. This class clears the back-off by restarting the kubelet. Restarting the
-/// kubelet does not stop any container.
+/// Ends the kubelet's CrashLoopBackOff delay, so that a member's etcd starts immediately. The delay can last up to five minutes, and
+/// continues even after the cause of the crashes is fixed. The kubelet also counts a deliberate restart of etcd as a crash. The kubelet
+/// tracks crashes by pod UID, and the UID changes only when the manifest changes. This class ends the delay by restarting the kubelet.
+/// Restarting the kubelet does not stop any container.
 /// </summary>
 internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, OperationLog log, TimeProvider clock)
 {
-    // A script that finds the latest CrashLoopBackOff message for etcd in the kubelet's systemd log. It searches the last 330 seconds,
-    // because a back-off lasts at most 300 seconds. It matches both "back-off" and "Back-off", which old kubelets write.
+    // A script that finds the latest CrashLoopBackOff message for etcd in the kubelet's systemd log. The script searches the last 330
+    // seconds of the log, because a back-off lasts at most 300 seconds. The search accepts two spellings: current kubelets write
+    // "back-off", and old kubelets write "Back-off".
     private const string Script = $$"""
         kubelet=$(systemctl show -p MainPID -- {{MemberSteps.KubeletUnit}})
         journalctl "_PID=${kubelet#*MainPID=}" --since "@$(($(date +%s) - 330))" --no-pager -q -o cat 2>/dev/null |
@@ -42,9 +43,9 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     public void Reset(EtcdMember member) => _checkedAt.TryRemove(member.Name, out _);
 
     /// <summary>
-    /// Checks whether the member's etcd is in CrashLoopBackOff, and clears the back-off if so. Call this method repeatedly while waiting
-    /// for the member; it queries the host only every few seconds. The back-off is cleared only once for each start of the member, because
-    /// an etcd that crashes again has a real problem.
+    /// Checks whether the member's etcd is in CrashLoopBackOff. If so, ends the back-off by restarting the kubelet. Call this method
+    /// repeatedly while waiting for the member to start; the method queries the host at most once every few seconds. The kubelet is
+    /// restarted at most once per attempt to start the member, because a further crash means that etcd has a real problem.
     /// </summary>
     public Task PollAsync(EtcdMember member, CancellationToken cancellationToken)
         => _checkedAt.GetOrAdd(member.Name, clock.GetTimestamp()) is { } last && clock.GetElapsedTime(last) >= Interval
@@ -52,8 +53,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
             : Task.CompletedTask;
 
     /// <summary>
-    /// Clears the kubelet's crash back-off for a member's etcd, if there is one. If clearing fails, this method only logs a warning, so
-    /// that the caller can still wait for the member or roll back.
+    /// Ends the kubelet's CrashLoopBackOff delay for a member's etcd, if there is such a delay. On failure, this method logs a warning
+    /// instead of throwing, so that the caller can still wait for the member or roll back its change.
     /// </summary>
     public async Task ClearAsync(EtcdMember member, CancellationToken cancellationToken)
     {

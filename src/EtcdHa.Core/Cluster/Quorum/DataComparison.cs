@@ -76,9 +76,9 @@ internal static class DataComparison
             : Task.CompletedTask;
 
     /// <summary>
-    /// Checks members that have just been started on an existing data directory: they must hold the same data as the other members.
-    /// Unhealthy members are left out. Nothing is checked if the members run different etcd versions, because different versions compute
-    /// different hashes for the same data.
+    /// Checks that members that have just been started on an existing data directory hold the same data as the rest of the cluster.
+    /// Unhealthy members are not compared. The check is skipped if the members run different etcd versions, because different versions
+    /// compute different hashes for the same data.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>: the members' data differs.</exception>
     public static async Task CheckStartedAsync(
@@ -105,9 +105,9 @@ internal static class DataComparison
     }
 
     /// <summary>
-    /// Finds the members whose data differs from the rest of the cluster, and returns the planned change (<paramref name="disruption"/>)
-    /// with their names added. While etcd's CORRUPT alarm is active, the quorum guard (<see cref="QuorumRule"/>) uses these names to decide
-    /// which members may be removed.
+    /// Finds the members whose data differs from the rest of the cluster. Returns a copy of <paramref name="disruption"/> (the planned
+    /// removal of a member) that lists the names of those members. While etcd's CORRUPT alarm is active, the quorum guard
+    /// (<see cref="QuorumRule"/>) uses the list to decide which members may be removed.
     /// </summary>
     public static async Task<Disruption> WithDivergentMembersAsync(
         Disruption disruption, IEtcdClusterClient health, ClusterView view, CancellationToken cancellationToken)
@@ -117,8 +117,8 @@ internal static class DataComparison
             return disruption;
         }
 
-        // If all members responded but no data hash is shared by a majority of them, it is unknown which members have the correct data. In
-        // that case, list every member as having divergent data, so that the operator is allowed to remove any of them.
+        // Compare the members' data hashes. If all members respond but no hash has a majority, EtcdHa cannot tell which members have the
+        // correct data. In that case, list every member as having divergent data, so that the operator is allowed to remove any of them.
         IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
         bool isTie = rows.All(r => r.State == EtcdDataState.NoMajority);
         return disruption with
@@ -127,9 +127,9 @@ internal static class DataComparison
         };
     }
 
-    // Finds members that do not receive new etcd revisions, for example because they form a separate, empty cluster with the same cluster
-    // ID. Comparing data hashes can miss such members, because the hashes cover only revisions that all members have. To rule out normal
-    // replication lag, a member is reported only if its revision is still too low after a linearizable read.
+    // Finds members that do not receive new etcd revisions. For example, such members may have formed a separate, empty cluster with the
+    // same cluster ID. A comparison of data hashes can miss these members, because the hashes cover only revisions that all members have.
+    // To rule out normal replication lag, a member is reported only if it is still behind the newest member after a linearizable read.
     private static async Task<EtcdDataComparison[]> WithRevisionsAsync(
         IEtcdClusterClient health, ClusterView view, EtcdDataComparison[] rows, EtcdDataComparison[] newest,
         CancellationToken cancellationToken)
@@ -148,8 +148,8 @@ internal static class DataComparison
                 .Select(r => r.Name),
         ];
 
-        // If at least half of the members lack the latest etcd revisions, report that no member's data can be identified as correct
-        // (NoMajority). The outdated members must not outvote the up-to-date members, which may hold the only good copy of the data.
+        // If at least half of the members lack the latest etcd revisions, report NoMajority, which means that EtcdHa cannot tell whose data
+        // is correct. Do not treat the data of the outdated members as correct, because the up-to-date members may hold the only good copy.
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
         return behind.Length == 0 ? rows
             : [.. rows.Select(r => r.Hash is null ? r

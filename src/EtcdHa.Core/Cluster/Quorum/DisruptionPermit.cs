@@ -25,8 +25,8 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     public EtcdQuorumReason Reason { get; init; }
 
     /// <summary>
-    /// Whether the member can be expected to become healthy after it is started. False if the cluster had no quorum beforehand, because the
-    /// member then stays unhealthy until enough other members are running.
+    /// Whether the member can be expected to become healthy after it is started. False if the cluster has no quorum before the member is
+    /// started. In that case, the member stays unhealthy until enough other members are running.
     /// </summary>
     public bool CanBecomeHealthy => Reason is not (EtcdQuorumReason.QuorumAlreadyLost or EtcdQuorumReason.ClusterNotRunning);
 

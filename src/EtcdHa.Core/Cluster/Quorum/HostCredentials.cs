@@ -65,7 +65,8 @@ internal static class HostCredentials
     }
 
     /// <summary>
-    /// Reads client credentials from one host; null if the host has no complete set of CA certificate, certificate and key.
+    /// Reads an etcd client certificate, its private key and the CA certificate from one host. Returns null if the host has no client
+    /// certificate for which all three files are readable.
     /// </summary>
     /// <param name="files">The paths of the member's certificates.</param>
     public static async Task<EtcdClientCredentials?> ReadAsync(

@@ -46,9 +46,11 @@ internal interface IEtcdClusterClient
     /// </summary>
     Task<string?> ClusterVersionAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken);
 
-    /// <summary>Streams a snapshot from a member. The stream ends with the database's SHA-256.</summary>
-    /// <param name="progress">Called with the bytes received and the total bytes.</param>
-    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>.</exception>
+    /// <summary>
+    /// Downloads a snapshot from a member into a stream. The snapshot ends with the SHA-256 checksum of the etcd database.
+    /// </summary>
+    /// <param name="progress">Called with the number of bytes received so far and the total size of the snapshot.</param>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>: the snapshot could not be downloaded.</exception>
     Task SaveSnapshotAsync(
         EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, CancellationToken cancellationToken);
 

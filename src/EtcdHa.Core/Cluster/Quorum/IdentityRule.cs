@@ -5,9 +5,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Detects manifest changes that would change the identity of an existing member. With a different data directory, peer URL or
-/// initial-cluster flag, etcd would start as a new, empty member, or as a member that the cluster does not know. Renaming a member also
-/// counts as an identity change if another member might already have the new name.
+/// Detects manifest changes that would change the identity of an existing member. Changing the data directory, the peer URL or the
+/// initial-cluster flag is such a change: etcd would start as a new, empty member, or as a member that the cluster does not know. Renaming
+/// a member also counts as an identity change if another member might already have the new name.
 /// </summary>
 internal static class IdentityRule
 {
@@ -16,7 +16,7 @@ internal static class IdentityRule
     private static readonly string[] DirectoryFlags = ["data-dir", "wal-dir"];
 
     /// <summary>
-    /// Returns the settings that identify a member, such as its data directory and peer URL, that a new manifest would change.
+    /// Checks whether a new manifest would change settings that identify a member, such as the data directory or the peer URL.
     /// </summary>
     /// <returns>One description per changed setting, with the old and the new value. Empty if no such setting changes.</returns>
     public static IReadOnlyList<string> Changes(EtcdMember member, string manifest, HostEtcd host, ClusterView? view)
@@ -29,8 +29,8 @@ internal static class IdentityRule
         EtcdCommandLine then = pod.Settings(host.Volumes.ConfigLines[pod.ConfigFile ?? ""]);
         EtcdQuorumMember? entry = view is { Quorum.IsMemberListKnown: true } ? view.Find(member) : null;
 
-        // Allow an unhealthy member to change its data directory if the new directory already holds this member's data. The operator needs
-        // this exception to undo a manifest change that pointed etcd to the wrong data directory.
+        // Allow a new manifest to change the data directory of an unhealthy member if the new directory already holds this member's data.
+        // This lets the operator correct a manifest that points etcd to the wrong data directory.
         bool isReturn = host.Data.Owner == EtcdDataOwner.ThisMember && entry?.ServingState != EtcdServingState.Serving;
 
         // A new manifest may rename a member if the member keeps its data and its peer URL, and no other member already has the new name.

@@ -8,8 +8,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Restarts a member with its current manifest. The kubelet does not restart a pod whose manifest is unchanged. The restart therefore moves
-/// the manifest out of the static pod folder, waits for etcd to exit, and moves the manifest back, even after a failure.
+/// Restarts a member with its current manifest. The kubelet does not restart a pod whose manifest is unchanged. This class therefore moves
+/// the manifest out of the static pod folder, waits for etcd to exit, and moves the manifest back. The manifest is moved back even if the
+/// restart fails.
 /// </summary>
 internal static class MemberRestart
 {
@@ -60,7 +61,8 @@ internal static class MemberRestart
     /// Returns the shell command that runs etcdutl on a host; null if the host cannot run etcdutl. The caller uses etcdutl to check a
     /// member's data directory for data in etcd's legacy v2 store.
     /// </summary>
-    /// <param name="image">The etcd container image to run etcdutl from. Its etcdutl must be able to check the v2 store.</param>
+    /// <param name="image">The etcd container image to run etcdutl from. The etcdutl version in this image must support checking the v2
+    /// store.</param>
     public static async Task<string?> FindV2StoreToolAsync(
         HostSession session, EtcdTopology topology, string image, CancellationToken cancellationToken)
     {
@@ -90,14 +92,15 @@ internal static class MemberRestart
     /// </summary>
     /// <param name="manifest">The new manifest.</param>
     /// <param name="tool">The shell command that runs etcdutl, as returned by <see cref="FindV2StoreToolAsync"/>.</param>
-    /// <returns>Null if the check found no v2 data. If the check could not be performed, the reason why.</returns>
-    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>, and the errors of <see cref="RunStopScriptAsync"/>.</exception>
+    /// <returns>Null if the check ran and found no v2 data. If the check could not run, a message that explains why.</returns>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the check found v2 data. The errors of <see cref="RunStopScriptAsync"/>
+    /// are also possible.</exception>
     public static async Task<string?> CheckV2StoreAsync(
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)
     {
-        // Stop etcd by moving its manifest out of the static pod folder. Store the manifest where Start-EtcdMember expects the manifest of
-        // a stopped member, so that Start-EtcdMember can start the member again if this script is interrupted.
+        // Stop etcd by moving its manifest out of the static pod folder. Move the manifest to the path where Start-EtcdMember looks for a
+        // stopped member's manifest. If this script is interrupted, the operator can then start the member with Start-EtcdMember.
         string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
             permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
@@ -113,7 +116,8 @@ internal static class MemberRestart
     /// </summary>
     /// <param name="longer">The time to add to the script's timeout, if the script does other work besides stopping etcd.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, and its manifest was moved back into the
-    /// manifest folder. Also <c>DefragmentationToolNotFound</c> and <c>EtcdV2StoreInUse</c>.</exception>
+    /// static pod folder. <c>DefragmentationToolNotFound</c>: the host has no tool to defragment the database. <c>EtcdV2StoreInUse</c>: the
+    /// script found etcd v2 data.</exception>
     public static async Task<RemoteOutput> RunStopScriptAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, string what, string stop, CancellationToken cancellationToken,
         TimeSpan longer = default)

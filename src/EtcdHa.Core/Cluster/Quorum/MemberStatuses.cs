@@ -42,8 +42,8 @@ internal static class MemberStatuses
     }
 
     /// <summary>Returns the status of one member.</summary>
-    /// <param name="member">The topology member; null if the member is not in the topology.</param>
-    /// <param name="entry">The cluster member; null if the member is not in the cluster.</param>
+    /// <param name="member">The member's entry in the topology; null if the member is not in the topology.</param>
+    /// <param name="entry">The member's entry in etcd's member list; null if the member is not in that list.</param>
     /// <param name="log">The last message of the member's etcd log; empty if unknown.</param>
     public static EtcdMemberStatus Of(ClusterView view, EtcdMember? member, EtcdQuorumMember? entry, string log)
     {
@@ -89,9 +89,9 @@ internal static class MemberStatuses
         };
     }
 
-    // Determines which member and cluster the etcd data on a host belongs to. The member ID and cluster ID in the data are compared with
-    // the IDs that the running cluster reports. If the cluster reports no IDs, IDs computed from the topology are used. Computed IDs are
-    // wrong for members that joined after the cluster was created.
+    // Determines which member and cluster the etcd data on a host belongs to. The method compares the member ID and cluster ID in the data
+    // with the IDs that the running cluster reports. If the cluster reports no IDs, the method falls back to IDs that are computed from the
+    // topology. This fallback is less reliable: a computed ID is wrong for a member that joined after the cluster was created.
     private static EtcdDataOwner OwnerOf(HostEtcd host, string? memberId, string? clusterId)
         => host.DataIds is not { } ids ? host.Data.Owner
             : clusterId is not null && EtcdIds.Hex(ids.ClusterId) != clusterId ? EtcdDataOwner.AnotherCluster

@@ -6,8 +6,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Stops a member for host maintenance, and starts it again. To stop the member, its manifest is moved out of the static pod folder, so a
-/// reboot does not start the member. The moved manifest stays on the host, where it marks the member as stopped.
+/// Stops a member for host maintenance, and starts it again. This class stops the member by moving its manifest out of the static pod
+/// folder, so the member stays stopped after a reboot. The manifest is kept elsewhere on the host. EtcdHa recognizes a stopped member by
+/// that file.
 /// </summary>
 internal static class MemberStop
 {

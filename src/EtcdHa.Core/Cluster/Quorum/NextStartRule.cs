@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Checks whether a member can safely start the next time that its etcd is started. Each check returns an error if the start would be
-/// unsafe, and null if it is safe. The user cannot override these errors with any cmdlet switch.
+/// Checks that it is safe to start or restart a member's etcd. Each check returns an error if the start would be unsafe, and null if the
+/// start is safe. The user cannot override these errors with any cmdlet switch.
 /// </summary>
 internal static class NextStartRule
 {
@@ -44,8 +44,8 @@ internal static class NextStartRule
         => KubernetesKubelet(hostName, topology, member, host) ?? DataElsewhere(hostName, topology, member, host);
 
     /// <summary>
-    /// Returns an error if the member keeps its data in a directory other than the topology's data directory. There is no error if that
-    /// other directory is empty, because rewriting the member's manifest then fixes the path without losing data.
+    /// Returns an error if the member's etcd uses a different data directory than the topology specifies. Returns no error if the directory
+    /// that etcd uses is empty, because the path in the member's manifest can then be corrected without losing data.
     /// </summary>
     public static EtcdHostException? DataElsewhere(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
     {
@@ -55,7 +55,7 @@ internal static class NextStartRule
             return isEmpty ? null : Mismatch(hostName, topology, member, other);
         }
 
-        // Return an error if the database file that the running etcd has open is not in the data directory. Skip this check if the data
+        // Return an error if the running etcd uses a database file that is not in the data directory. Skip this check if the data
         // directory's file system is not mounted, because the NotMounted method gives a more precise error for that case.
         return host.MissingMount is null && host.Own.FirstOrDefault(p => p.HoldsOtherData) is { } etcd
             ? new(EtcdError.DataDirectoryReplaced, hostName, etcd.Id, topology.DataDirectory) { Subject = member }
@@ -81,16 +81,17 @@ internal static class NextStartRule
         => KubernetesNode.Refusal(hostName, member, host.Kubeconfig);
 
     /// <summary>
-    /// Runs a safety check on each of the given members, and returns the errors that it finds. A member is skipped if its host was not
-    /// inspected. The error messages use the member's name as the host name.
+    /// Runs the given safety check on each of the given members, and returns the resulting errors. A member is skipped if its host was not
+    /// inspected. In the error messages, each host is identified by its member's name.
     /// </summary>
     public static IEnumerable<EtcdHostException> Refusals(ClusterView view, IEnumerable<EtcdMember> members, Check check)
         => members.Select(m => view.Hosts.TryGetValue(m.Name, out HostEtcd? host) ? check(m.Name, view.Quorum.Topology, m, host) : null)
             .OfType<EtcdHostException>();
 
     /// <summary>
-    /// Overrides the quorum guard's decision with a refusal if a member could not safely start again, for example because its data
-    /// directory is not mounted. If all affected members can start safely, the decision is returned unchanged.
+    /// Changes the quorum guard's decision about a cluster change to "refused" if an affected member's etcd could not be restarted safely.
+    /// For example, a restart is unsafe if the member's data directory is not mounted. If all affected members can be restarted safely, the
+    /// decision is returned unchanged.
     /// </summary>
     public static EtcdQuorumDecision Apply(EtcdQuorumDecision decision, ClusterView view)
     {

@@ -13,14 +13,15 @@ internal sealed record OperationSettings
     public bool IsDryRun { get; init; }
 
     /// <summary>
-    /// Whether -AllowQuorumLoss is set. If true, the quorum guard still waits for a change to become safe. If the change is still unsafe
-    /// after the wait, the quorum guard allows the change anyway.
+    /// Whether -AllowQuorumLoss is set. Even if the switch is set, the quorum guard first waits until a change no longer endangers the
+    /// quorum. If the wait times out, the switch makes the quorum guard allow the change instead of refusing it.
     /// </summary>
     public bool MayLoseQuorum { get; init; }
 
     /// <summary>
-    /// Whether to check each member for data that was written through the etcd v2 API. The check runs while the member is stopped for its
-    /// manifest change. True for an upgrade to etcd 3.6, because etcd 3.6 does not start if such data exists.
+    /// Whether to check each member for data that was written through the etcd v2 API. The check runs after the member's etcd is stopped
+    /// and before it starts with the new manifest. The value is true for an upgrade to etcd 3.6, because etcd 3.6 does not start if v2 data
+    /// exists.
     /// </summary>
     public bool ChecksV2Store { get; init; }
 

@@ -29,8 +29,8 @@ internal sealed class QuorumGuard(
     private ClusterView? _lost;
 
     /// <summary>
-    /// Clears the kubelet's CrashLoopBackOff delay, so that a member's crashed etcd starts again at once. Use this helper in code that
-    /// waits for a member to start, outside <see cref="WaitForRecoveryAsync"/>.
+    /// A helper that clears the kubelet's CrashLoopBackOff delay, so that a member's crashed etcd starts again at once. It is meant for
+    /// callers that wait for a member to start but do not use <see cref="WaitForRecoveryAsync"/>.
     /// </summary>
     public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
 
@@ -41,8 +41,8 @@ internal sealed class QuorumGuard(
         => await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
 
     /// <summary>
-    /// Checks on each given member's host that the member's etcd can be started safely. The caller chooses which
-    /// <see cref="NextStartRule"/> check to run. Throws if the check fails on any host. Unreachable hosts are skipped.
+    /// Checks that etcd can be started safely on the host of each given member. The <paramref name="check"/> argument is the safety check
+    /// to run, one of the methods of <see cref="NextStartRule"/>. Throws if the check fails on any host. Unreachable hosts are skipped.
     /// </summary>
     /// <exception cref="EtcdHostException">A check failed; nothing was changed.</exception>
     public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
@@ -57,8 +57,8 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Checks in advance whether a member can be stopped, restarted or removed. Throws if that would endanger the quorum and waiting would
-    /// not help. The caller must still check the quorum again just before it acts.
+    /// Checks in advance whether a member can be stopped, restarted or removed. Throws if the action would endanger the quorum, unless the
+    /// cause is a temporary problem. The caller must check the quorum again just before it performs the action.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
     public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
@@ -93,16 +93,17 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Restarts or stops members one at a time: first unhealthy members, then followers, then the leader. After a failure, the remaining
-    /// members are skipped. If the quorum is already lost, all members are changed in parallel instead, because that cannot reduce
-    /// availability and may restore the quorum. If the quorum returns meanwhile, the healthy members are changed one at a time again.
+    /// Restarts or stops members one at a time: first unhealthy members, then followers, then the leader. If one member fails, the
+    /// remaining members are skipped. If the cluster has already lost its quorum, all members are handled in parallel instead. That is safe
+    /// because the cluster is already unavailable, and it may restore the quorum. If the cluster regains its quorum during this call, the
+    /// healthy members are again handled one at a time.
     /// </summary>
-    /// <param name="disrupt">Restarts or stops one member. Its changes reach <see cref="BeginDisruptionAsync"/> through a
-    /// <see cref="QuorumGuardHook"/>.</param>
-    /// <param name="skipped">Called with each skipped member and the member whose failure caused the skip.</param>
-    /// <param name="areCutOff">Whether the members are known to reject all connections. A member that cannot be queried then counts as
+    /// <param name="disrupt">A callback that restarts or stops one member. It must use a <see cref="QuorumGuardHook"/>, which calls
+    /// <see cref="BeginDisruptionAsync"/> to check that the restart or stop is safe.</param>
+    /// <param name="skipped">A callback that receives each skipped member, and the member that failed.</param>
+    /// <param name="areCutOff">Whether the members are known to reject all connections. If true, a member that cannot be queried counts as
     /// unhealthy.</param>
-    /// <param name="step">The kind of disruption.</param>
+    /// <param name="step">What is done to each member, such as a restart or a stop.</param>
     /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
     public async Task RollAsync(
         IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt, Action<EtcdMember, Exception> failed,
@@ -210,13 +211,15 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Sends a membership change to etcd, such as adding or removing a member, and verifies that etcd's member list shows the change. If
-    /// etcd's response is lost or etcd refuses temporarily, the change is sent again, unless the member list already shows it. The caller
-    /// must have locked the hosts.
+    /// Sends a membership change to etcd, such as adding or removing a member. Then verifies that etcd's member list shows the change. The
+    /// request is retried if etcd's response is lost or etcd reports a temporary error. It is not retried once the member list shows the
+    /// change. The caller must have locked the hosts.
     /// </summary>
     /// <param name="step">The effect of the change on the quorum.</param>
-    /// <param name="refusal">Called just before the change is sent. Returns an error to abort the change, or null to continue.</param>
-    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; <c>MembershipChangeFailed</c>: etcd refused the change.</exception>
+    /// <param name="refusal">A callback that runs just before the change is sent. It returns an error to abort the change, or null to
+    /// continue.</param>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: the change would endanger the quorum. <c>MembershipChangeFailed</c>:
+    /// etcd refused the change.</exception>
     public async Task<ClusterView> ChangeMembersAsync(
         MemberChange change, Disruption step, CancellationToken cancellationToken,
         Func<ClusterView, EtcdClusterException?>? refusal = null)
@@ -265,8 +268,9 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // Remove the stopped member from the cluster quickly. Until it is removed, it counts as a failed voter and lowers the fault
-        // tolerance. Therefore, use a short health timeout, and skip the usual wait for the cluster to stay healthy (StabilityPeriod).
+        // The member has been stopped, and must now be removed from the cluster quickly. Until then, it counts as a failed voter, so the
+        // cluster tolerates one failure fewer. To save time, use a short health timeout, and do not wait to see whether the cluster stays
+        // healthy.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -319,8 +323,9 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Refuse to replace the CA certificate file on a host if the running etcd may still depend on the old CA. To find out, run a health
-        // check that trusts only the CA in the staging folder. If the health check passes, etcd already uses the new CA.
+        // Refuse to replace the CA certificate on a host while its running etcd may still need the old CA. A health check shows which CA
+        // etcd uses, because the check trusts only the new CA from the staging folder. If the check passes, etcd already uses the new CA,
+        // and replacing the certificate is safe.
         if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
@@ -351,8 +356,8 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // Before an upgrade to etcd 3.6, the member must be checked for data from the etcd v2 API. Only the etcdutl of etcd 3.5 can run
-        // this check. So use the image in the new manifest if that image is etcd 3.5, and the image in the old manifest if it is not.
+        // Before an upgrade to etcd 3.6, the member must be checked for data from the etcd v2 API. The check needs the etcdutl tool from an
+        // etcd 3.5 image. If the new manifest has an etcd 3.5 image, use that image. If not, use the image of the old manifest.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -361,8 +366,8 @@ internal sealed class QuorumGuard(
             return;
         }
 
-        // Verify now that the member could safely start again with its old manifest. The reason: the member is about to be stopped and
-        // checked for etcd v2 data. If v2 data is found, the member must start again with its old manifest.
+        // The member is about to be stopped and checked for data from the etcd v2 API. If it has such data, it must start again with its
+        // old manifest. So verify, before stopping the member, that starting with the old manifest would be safe.
         EtcdMember member = permit.Member;
         if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
         {
@@ -413,8 +418,8 @@ internal sealed class QuorumGuard(
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // The member's etcd was not running, so it may be in CrashLoopBackOff. Clear the kubelet's back-off delay, so that etcd starts
-            // at once. Do not rely on AwaitRestartAsync to clear the delay, because it may not be called if the cluster has no quorum.
+            // The member's etcd was not running, so it may be in CrashLoopBackOff. Clear the kubelet's back-off delay now, so that etcd
+            // starts at once. AwaitRestartAsync also clears the delay, but that method may be skipped if the cluster has no quorum.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -583,8 +588,8 @@ internal sealed class QuorumGuard(
     // awaited condition is usually met quickly. After four poll intervals, the pause is one full poll interval.
     private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
-    // Returns how long to pause between health checks while waiting for the cluster to stay healthy for a configured time
-    // (StabilityPeriod). If that time ends within one poll interval, the pause is shortened so that both end together.
+    // Returns how long to pause before the next health check. The caller is waiting until the cluster has been healthy for the duration of
+    // StabilityPeriod. If less than one poll interval of that duration remains, the pause is only the remaining time.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
@@ -610,8 +615,9 @@ internal sealed class QuorumGuard(
         bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
-    // Checks whether a cluster that had lost its quorum has regained it, and may need this member to keep the quorum. If so, the member
-    // must not be restarted. Each call creates its own ClusterObserver, because this method runs for all members in parallel.
+    // Used while all members of a cluster without quorum are restarted in parallel. Returns true if the cluster has regained its quorum and
+    // this member may be part of that quorum. Restarting the member could then break the quorum again. Each call creates its own
+    // ClusterObserver, because the calls run in parallel.
     private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
@@ -705,8 +711,8 @@ internal sealed class QuorumGuard(
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
     }
 
-    // Checks whether the member's old manifest can be restored. Restoring it restarts the member, which is unsafe while another member is
-    // unhealthy. Restoring it is impossible if the old manifest has an older etcd minor version than the cluster now runs.
+    // Checks whether the member can be rolled back to its old manifest. A rollback restarts the member, so it is unsafe while another
+    // member is unhealthy. A rollback is impossible if the cluster already runs a newer etcd minor version than the old manifest specifies.
     private async Task<bool> CanRollBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = permit.Member;

@@ -10,11 +10,11 @@ namespace EtcdHa.Core.Cluster.Quorum;
 internal sealed class DisruptionDeferredException : Exception;
 
 /// <summary>
-/// Asks the quorum guard for permission before each change that stops or restarts etcd, and then waits for etcd to recover before the
-/// change counts as done. Changes that do not affect a running etcd are applied immediately.
+/// Asks the quorum guard for permission before each change that stops or restarts etcd. After the change, waits for etcd to recover.
+/// Changes that do not affect a running etcd are applied immediately.
 /// </summary>
-/// <param name="quorumGuard">The quorum guard, or null while members are being changed in parallel. If null, a change that would stop or
-/// restart etcd throws <see cref="DisruptionDeferredException"/>.</param>
+/// <param name="quorumGuard">The quorum guard. Pass null while several members are being changed in parallel. Without a quorum guard, this
+/// class throws <see cref="DisruptionDeferredException"/> instead of allowing a change that would stop or restart etcd.</param>
 /// <param name="inner">An optional hook that is called after the quorum guard allows a change, and again after etcd has recovered.</param>
 internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession session, MemberTarget target, IChangeHook? inner = null)
     : IChangeHook
@@ -30,7 +30,7 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Remembers what the first inspection of the host found out about etcd. If the host had an etcd process, manifest or data,
+    // Stores the state of etcd that the first inspection of the host found. If that state includes an etcd process, manifest or data,
     // StartingAsync inspects the host again just before any change that stops or restarts etcd.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
@@ -85,9 +85,9 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         }
     }
 
-    // Checks whether a change to a host can stop or restart a running etcd. A change to the etcd manifest can do so only if the content
-    // changes, because the kubelet ignores the file's owner and mode. A change to a CA file is treated as a restart only if it overwrites a
-    // different CA.
+    // Checks whether a change to a host can stop or restart a running etcd. A change to the etcd manifest restarts etcd only if the file's
+    // content changes, because the kubelet ignores the file's owner and mode. For a CA file, this method returns true only if the change
+    // replaces an existing CA with a different one.
     private static bool Disrupts(StepChange change) => change.Step.Effect switch
     {
         StepEffect.None => false,

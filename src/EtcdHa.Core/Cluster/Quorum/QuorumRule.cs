@@ -116,8 +116,9 @@ internal static class QuorumRule
     private static Evaluation Deny(EtcdQuorumReason reason, string text, string remedy)
         => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
 
-    // Checks whether each affected host is able to stop or restart its member. The kubelet must be running, because it stops and starts the
-    // etcd pod. The host must not run several etcd processes, because it would be unclear which one a manifest change stops.
+    // Checks whether the members can be stopped or restarted on their hosts. The kubelet must be running on each host, because the kubelet
+    // stops and starts the etcd pod. Each host must also run at most one etcd process. With several processes, EtcdHa cannot tell which
+    // process a manifest change would stop.
     private static Evaluation? OfHosts(Disruption disruption, ClusterView view) => disruption.Members
         .Where(m => disruption.MakesUnavailable && view.Hosts.ContainsKey(m.Name))
         .Select(m => (m.Name, Host: view.Hosts[m.Name]))
@@ -140,8 +141,9 @@ internal static class QuorumRule
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
         return disruption.Step switch
         {
-            // Count the new voter toward the cluster size, but not as healthy: adding it raises the quorum at once, before it has started.
-            // For a single-member cluster, leave the cluster size at 1, because etcd always allows adding a second member.
+            // When a voter is added, count it in the cluster size but not among the healthy members. etcd includes a new voter in the
+            // quorum size immediately, even before that voter has started. For a single-member cluster, leave the cluster size at 1,
+            // because etcd always allows adding a second member.
             EtcdQuorumStep.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
             EtcdQuorumStep.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 

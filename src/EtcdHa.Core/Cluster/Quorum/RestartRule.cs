@@ -31,9 +31,9 @@ internal static class RestartRule
             return null;
         }
 
-        // Refuse to start an etcd version that is too old to read the cluster's stored data. Refuse only if the storage version of the data
-        // is known for certain. While a member has not reported its version, the data may still be in an older format that the requested
-        // etcd version can read.
+        // Refuse to start an etcd version that is too old to read the cluster's stored data. Refuse only if the format version of that data
+        // is known for certain. If a member has not reported its version, the data may still be in an older format, and the requested etcd
+        // version may be able to read it.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)

@@ -10,18 +10,18 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal static class BootstrapRule
 {
     /// <summary>
-    /// Returns an error if the current command could start so many members without etcd data that they form a quorum. Those members would
-    /// elect a leader with an empty Raft log. Clients would then see an empty cluster, and could not tell it from the real cluster by its
-    /// ID or certificates.
+    /// Returns an error if the current command could start a quorum of members that have no etcd data. Those members would elect a leader
+    /// and form an empty cluster. Clients could not distinguish the empty cluster from the real one, because both have the same cluster ID
+    /// and certificates.
     /// </summary>
     public static EtcdHaException? OfQuorum(ClusterFacts facts, ChangeRequest request)
     {
         InspectedHost[] empty = [.. facts.WithoutData];
         InspectedHost[] startable = request.Operation switch
         {
-            // The four operations below write no etcd manifest, so they cannot start etcd on a host without a manifest. On a host with a
-            // manifest, they can start etcd indirectly, by fixing the problem that kept it from starting. For these operations, count only
-            // the hosts that have a manifest or a running etcd.
+            // The four operations below do not write an etcd manifest. They can still start etcd on a host that already has a manifest, by
+            // fixing the problem that kept etcd from starting. Therefore, assume that these operations can start etcd only on hosts that
+            // have a manifest or a running etcd.
             CopyFiles or ReplaceFiles or ConfigureKubelet or RenewCertificates => [.. empty.Where(h => h.Etcd.MayRun)],
             Stop when request.Targets.All(target => empty.Any(h => h.Member == target)) => [],
             AddMember or RemoveMember or RepairMember when facts.MemberList is not null => [],
@@ -39,8 +39,9 @@ internal static class BootstrapRule
     }
 
     /// <summary>
-    /// Returns an error if the command would install the manifest of a member that has lost its data. Raft requires a member to remember
-    /// its votes and its log, so such a member must be removed and added again with a new ID.
+    /// Returns an error if the current command would install the etcd manifest for a member that has lost its data. Raft requires every
+    /// member to remember its votes and its log. A member that has lost its data must therefore be removed from the cluster, and added
+    /// again with a new member ID.
     /// </summary>
     public static EtcdHaException? OfMember(ClusterFacts facts, ChangeRequest request)
     {
@@ -59,9 +60,9 @@ internal static class BootstrapRule
     private static EtcdHostException? NotMounted(IEnumerable<InspectedHost> hosts)
         => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
-    // Checks whether the hosts without etcd data could bootstrap a new, empty cluster. To do so, they must be a majority of the members in
-    // the --initial-cluster flag of the given host's manifest. That flag omits members that were added later, so such a majority can be
-    // smaller than the current cluster's quorum.
+    // Checks whether the hosts without etcd data could bootstrap a new, empty cluster. They could if they form a majority of the members
+    // that --initial-cluster lists in the given host's manifest. --initial-cluster omits members that joined the cluster later.
+    // Bootstrapping can therefore need fewer hosts than the current cluster's quorum.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
     {
         if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] != InitialClusterState.New)

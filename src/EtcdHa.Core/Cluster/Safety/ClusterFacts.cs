@@ -19,7 +19,8 @@ internal enum HostRole
 
     /// <summary>
     /// The host has leftover etcd data. The cluster ID in the data differs from this cluster's ID, but no other cluster is using the host.
-    /// This happens, for example, if the host was unreachable while the cluster was restored from a snapshot.
+    /// For example, a restore from a snapshot changes the cluster ID, so a host that was unreachable during the restore still has the old
+    /// ID.
     /// </summary>
     Leftover,
 
@@ -56,8 +57,8 @@ internal sealed record StagedFacts(string Path)
 }
 
 /// <summary>
-/// The input of the safety checks that run before a change: the workstation's state, the state of the reachable hosts, and etcd's member
-/// list.
+/// The facts that EtcdHa's safety checks evaluate before a command changes the cluster. The facts describe the workstation, the reachable
+/// hosts, and etcd's member list.
 /// </summary>
 /// <param name="Hosts">The hosts that could be inspected.</param>
 internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, IReadOnlyList<InspectedHost> Hosts, DateTimeOffset Now)
@@ -72,8 +73,9 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     public bool HasCommittedData { get; init; }
 
     /// <summary>
-    /// Members of this cluster that the topology does not list. Each entry has the form <c>name at URL</c>. A member is included if it is
-    /// running or has this cluster's data. The list is filled only if etcd's own member list could not be read.
+    /// The members of this cluster that are missing from the topology. Each entry contains a member's name and URL, in the form
+    /// <c>name at URL</c>. A member is included if it is running or has this cluster's data. This property is filled only if etcd's own
+    /// member list could not be read.
     /// </summary>
     public IReadOnlyList<string> UnlistedMembers { get; init; } = [];
 
@@ -115,9 +117,9 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     public HostRole RoleOf(InspectedHost host)
     {
-        // Check whether the member's peer certificate on the host is the same as in the staging folder. A host with that certificate does
-        // not belong to another cluster, even if its data has a different cluster ID. The ID can differ because a restore changes the
-        // cluster ID but keeps the certificates.
+        // Check whether the host has the same peer certificate that the staging folder holds for this member. If so, the host is not
+        // treated as part of another cluster, even if its etcd data has a different cluster ID. The reason is that restoring a snapshot
+        // changes the cluster ID but keeps the certificates.
         const string Peer = KubeadmCertificates.PeerName;
         string? peer = host.Certificates.GetValueOrDefault(Peer)?.Document?.Sha256;
         bool hasOwnCertificate = peer is not null && peer == Staged.Leaves.GetValueOrDefault((host.Member.Name, Peer))?.Document?.Sha256;
@@ -149,8 +151,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         ? HasToken(host) || BootstrapIds.IsBootstrappedBy(Topology, ulong.Parse(id, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
         : host.Etcd.Settings?["name"] == host.Member.Name);
 
-    // Checks whether etcd on the host is configured with the topology's initial-cluster-token. The token identifies the cluster even after
-    // members were added or removed, when the cluster ID can no longer be computed from the topology.
+    // Checks whether etcd on the host is configured with the topology's initial-cluster-token. After members were added or removed, the
+    // cluster ID can no longer be computed from the topology. The token, however, still identifies the cluster.
     private bool HasToken(InspectedHost host) => host.Etcd.Settings is EtcdCommandLine settings
         && settings[MemberArguments.InitialClusterToken] == Topology.InitialClusterToken
         && (EtcdIds.AreUnique(Topology) || (settings["name"] == host.Member.Name && TrustsStagedCa(host) != false));

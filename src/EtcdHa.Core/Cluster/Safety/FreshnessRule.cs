@@ -30,8 +30,8 @@ internal static class FreshnessRule
     }
 
     /// <summary>
-    /// Refuses a command if the cluster's members have moved to hosts that the topology does not list. With such an outdated topology, a
-    /// running cluster appears to be lost, and a restore would start a second cluster.
+    /// Refuses a command if the cluster has members on hosts that the outdated topology does not list. A cluster that has moved to such
+    /// hosts would appear to be lost although it is running. Restoring the cluster from a backup would then start a second cluster.
     /// </summary>
     public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
     {
@@ -74,9 +74,9 @@ internal static class FreshnessRule
             : [];
     }
 
-    // Detects an outdated staging folder by comparing its certificates with the certificates on the hosts. All hosts are compared, not only
-    // the hosts that the command changes. For example, the host of a member under repair may have lost its certificates. Only the other
-    // hosts can then reveal that the staging folder is outdated.
+    // Detects an outdated staging folder by comparing its certificates with the certificates on all hosts. Comparing only the hosts that
+    // the command changes would not be enough. For example, the host of a member under repair may have lost its certificates, so that host
+    // has nothing to compare.
     private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
     {
         bool issuesNewOnes = operation is RenewCertificates or RotateCa;
@@ -99,9 +99,9 @@ internal static class FreshnessRule
                 || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // Finds settings that another operator changed on the hosts. A setting is reported if two conditions hold. First, its value on a host
-    // differs from the topology. Second, the current operator has not edited it: the topology has the same value as the last applied
-    // topology, which the staging folder stores.
+    // Finds settings that another operator changed on the hosts. A setting is reported if its value on a host differs from the topology,
+    // unless the current operator edited the setting in the topology. To detect such edits, the topology is compared with the last applied
+    // topology, which is stored in the staging folder.
     private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
@@ -134,14 +134,14 @@ internal static class FreshnessRule
     {
         Auxiliary or Restore => [],
 
-        // If the command adds, removes, repairs or changes a member, compare only the member names between etcd's member list and the
-        // topology. Do not compare peer URLs here, because they may differ after an interrupted membership change. The command itself
-        // checks the peer URLs.
+        // If the command adds, removes, repairs or changes a member, check only that the members have the same names in the topology as in
+        // etcd's member list. Do not compare the members' peer URLs here, because the URLs may differ after an interrupted membership
+        // change. Each of these commands checks the peer URLs later.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
             .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
-        // The operations listed below write no member list to the hosts, so they can run with an outdated topology. Check only the members
-        // that the operation acts on. Each of them must have the same name and address in the topology as in etcd's member list.
+        // These operations do not write the list of members to any host, so they can run with an outdated topology. Check only the members
+        // that the operation acts on. For each such member, the name and address in the topology must match etcd's member list.
         Operate or Stop or UninstallCluster or ConfigureKubelet
             => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
         _ => MemberDifferences(facts),

@@ -23,9 +23,9 @@ internal sealed partial record InspectedHost(
     public string? KubeadmConfig { get; init; }
 
     /// <summary>
-    /// The members that this host's initial-cluster setting lists. The setting is read from the host's kubeadmcfg.yaml, which EtcdHa keeps
-    /// up to date. If that file is missing, the setting is read from the etcd manifest, which lists only the members that existed when this
-    /// host's member first started.
+    /// The members that are listed in etcd's initial-cluster setting on this host. The setting is read from the host's kubeadmcfg.yaml,
+    /// because EtcdHa keeps that file up to date. If that file is missing, the setting is read from the etcd manifest. The manifest can be
+    /// outdated: it lists only the members that existed when etcd first started on this host.
     /// </summary>
     public IEnumerable<(string Name, string PeerUrl)> KnownMembers
         => InitialClusterEntry().Matches(KubeadmConfig ?? Etcd.Settings?["initial-cluster"] ?? "")

@@ -26,8 +26,8 @@ internal static class UnfinishedRule
             return false;
         }
 
-        // Treat an interrupted restore as no longer in progress if the old cluster can be started again. The old cluster can be started if
-        // a quorum of hosts still has the data from before the restore, for example because lost hosts have come back.
+        // An interrupted restore no longer counts as in progress if a quorum of hosts still has the etcd data from before the restore. The
+        // original cluster can then be started again. This can happen when hosts that were considered lost come back.
         string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
         return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
             .Any(group => group.Count() >= facts.Quorum);
@@ -63,15 +63,15 @@ internal static class UnfinishedRule
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
         // -AbandonUnfinished allows a new CA rotation while an earlier rotation is unfinished. This switch is the only way to recover if
-        // the earlier rotation's staging folder is lost. EtcdHa never abandons a rotation automatically, for two reasons: the path of the
-        // staging folder may merely have been mistyped, and an abandoned rotation can be neither finished nor undone.
+        // the earlier rotation's staging folder is lost. EtcdHa never abandons a rotation automatically, because an abandoned rotation can
+        // be neither finished nor undone. Also, a staging folder may only seem lost because the operator mistyped its path.
         if (request.MayAbandonRotation)
         {
             return null;
         }
 
-        // During an unfinished CA rotation, most commands are allowed if they use the staging folder in which the rotation was started.
-        // These commands are safe, because the rotation updates the certificates in that folder together with those on the hosts.
+        // During an unfinished CA rotation, allow most commands if they use the same staging folder as the rotation. The rotation keeps the
+        // certificates in that folder consistent with the certificates on the hosts, so using that folder is safe.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
@@ -109,8 +109,8 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
     {
-        // An interrupted membership change does not block these four operations, because the operator needs them to finish or undo that
-        // change. Each of the four checks separately whether the unfinished change concerns a different member.
+        // An interrupted membership change does not block the four operations below, because the operator needs them to finish or undo the
+        // change. Each of these operations checks for itself whether the interrupted change was for the member that the operation targets.
         if (operation is AddMember or RemoveMember or RepairMember or Restore)
         {
             return null;

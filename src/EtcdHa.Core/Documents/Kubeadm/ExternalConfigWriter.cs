@@ -5,9 +5,9 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>
-/// Writes the ClusterConfiguration that connects a control plane to this etcd cluster: <c>etcd.external</c> with every member's client URL
-/// and the API server's client certificate. If certificate files are specified, kubeadm requires https URLs and all three files (CA,
-/// certificate and key).
+/// Generates the kubeadm ClusterConfiguration that connects a control plane to this etcd cluster. Its <c>etcd.external</c> section lists
+/// every member's client URL and the paths of the API server's etcd certificate files. When this section has certificate files, kubeadm
+/// requires https URLs and all three files (CA certificate, client certificate and key).
 /// </summary>
 internal static class ExternalConfigWriter
 {
@@ -23,9 +23,10 @@ internal static class ExternalConfigWriter
     /// <summary>
     /// Validates the arguments and returns a kubeadm ClusterConfiguration that uses this cluster as external etcd. No file is written.
     /// </summary>
-    /// <param name="apiVersion">v1beta3 or v1beta4, or null for the newest version that the control plane's kubeadm supports.</param>
-    /// <exception cref="EtcdTopologyException"><c>ExternalConfigApiVersionUnsupported</c>: the API version is older than v1beta3. Also
-    /// <c>KubernetesVersion…</c>, <c>KubeadmApiVersion…</c> and <c>Path…</c>.</exception>
+    /// <param name="apiVersion">The kubeadm API version, v1beta3 or v1beta4. Null selects the newest API version that the control plane's
+    /// kubeadm supports.</param>
+    /// <exception cref="EtcdTopologyException">The Kubernetes version, the kubeadm API version or a file path is invalid. If the API
+    /// version is older than v1beta3, the error ID is <c>ExternalConfigApiVersionUnsupported</c>.</exception>
     public static EtcdExternalConfig Write(
         EtcdTopology topology, string kubernetesVersion, string? apiVersion, string caFile, string certFile, string keyFile)
     {

@@ -7,9 +7,9 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 internal sealed record KubeadmConfigText(string Source, string Text);
 
 /// <summary>
-/// Builds a topology from the kubeadm configuration files of a cluster's members. The member list comes from <c>initial-cluster</c>. A
-/// member without a file is assumed to use the same ports as the others. Settings that a topology cannot express are rejected, never
-/// dropped.
+/// Builds a topology from the kubeadm configuration files of a cluster's members. The member list comes from etcd's <c>initial-cluster</c>
+/// argument in those files. If no file is given for a member, that member is assumed to use the same ports as the other members. A setting
+/// that a topology cannot express causes an error instead of being silently ignored.
 /// </summary>
 internal static partial class KubeadmConfigImport
 {
@@ -35,8 +35,8 @@ internal static partial class KubeadmConfigImport
     }
 
     /// <summary>
-    /// Combines the members' kubeadm configurations into one topology. The caller must check whether the manifests generated from that
-    /// topology differ from the members' existing manifests.
+    /// Combines the members' kubeadm configurations into one topology. This method does not check that the topology reproduces the members'
+    /// existing static pod manifests. The caller must check that.
     /// </summary>
     /// <exception cref="EtcdTopologyException">The same errors as <see cref="Read"/>, except those for malformed files.</exception>
     public static ValidatedTopology Join(IReadOnlyList<KubeadmConfigFile> files)
@@ -86,8 +86,8 @@ internal static partial class KubeadmConfigImport
         return match.Groups[1].Value;
     }
 
-    // Returns the kubeadm API version of the imported kubeadm configuration file. If the caller specified a Kubernetes version, and kubeadm
-    // in that Kubernetes version does not support the file's API version, adds a warning and returns null.
+    // Returns the API version (such as v1beta4) of the imported kubeadm configuration file. The caller may have specified a Kubernetes
+    // version whose kubeadm does not support that API version. In that case, this method adds a warning and returns null.
     private static string? ApiVersion(KubeadmConfigFile file, string version, bool isGiven, List<string> warnings)
     {
         string api = file.Config.ApiVersion;

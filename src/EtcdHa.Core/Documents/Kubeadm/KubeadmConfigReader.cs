@@ -8,8 +8,9 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 internal sealed record KubeadmConfigFile(string Source, KubeadmEtcdConfig Config, IReadOnlyList<string> Warnings);
 
 /// <summary>
-/// Reads a kubeadm configuration file (v1beta1 to v1beta4) without applying defaults. An unknown, misspelled or duplicate field is an error
-/// with line and column. kubeadm only warns and ignores such a field, which can produce certificates without their SANs.
+/// Reads a kubeadm configuration file (v1beta1 to v1beta4) without applying defaults. An unknown, misspelled or duplicate field causes an
+/// error that gives the field's line and column. kubeadm itself only warns about such a field and ignores it. With kubeadm, a misspelled
+/// SAN field would therefore produce certificates that lack those SANs.
 /// </summary>
 internal sealed class KubeadmConfigReader
 {

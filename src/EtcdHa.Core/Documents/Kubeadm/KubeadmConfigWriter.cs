@@ -5,10 +5,11 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>
-/// Writes a member's kubeadm configuration in the topology's API version. As in the kubeadm HA etcd guide, there are two documents:
-/// InitConfiguration with the member's name and address, and ClusterConfiguration with <c>etcd.local</c>. Without InitConfiguration,
-/// kubeadm puts the name and address of the machine it runs on into every member's certificates (kubernetes/website#31287). Layout, order
-/// and quoting follow the guide: four spaces per level, and list items at the indentation of their parent.
+/// Writes a member's kubeadm configuration file, in the kubeadm API version that the topology specifies. As in the kubeadm HA etcd guide,
+/// the file has two YAML documents. InitConfiguration holds the member's name and address. ClusterConfiguration holds <c>etcd.local</c>.
+/// Without InitConfiguration, every member's certificates would get the name and address of the machine that runs kubeadm
+/// (kubernetes/website#31287). The field order, quoting and indentation follow the guide: each level is indented by four spaces, and list
+/// items are not indented.
 /// </summary>
 internal static class KubeadmConfigWriter
 {
@@ -16,11 +17,11 @@ internal static class KubeadmConfigWriter
     /// Returns the text of a member's kubeadmcfg.yaml, with LF line endings. The output is deterministic and omits values that equal
     /// kubeadm's defaults.
     /// </summary>
-    /// <param name="clusterConfigurationOnly">Whether to omit InitConfiguration, as the kubeadm HA etcd guide did for v1beta1 and
-    /// v1beta2.</param>
-    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>: InitConfiguration is required in this API
-    /// version. <c>KubeadmApiVersion…</c>: kubeadm does not support the API version, or the API version has no field for a topology
-    /// setting.</exception>
+    /// <param name="clusterConfigurationOnly">Whether to omit the InitConfiguration document. The kubeadm HA etcd guide omitted it for the
+    /// kubeadm API versions v1beta1 and v1beta2.</param>
+    /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>: InitConfiguration cannot be omitted in the
+    /// topology's kubeadm API version. Errors that start with <c>KubeadmApiVersion</c>: kubeadm does not support that API version, or the
+    /// topology has a setting that the API version cannot express.</exception>
     public static string Write(EtcdTopology topology, EtcdMember member, bool clusterConfigurationOnly = false)
     {
         CheckShape(topology, clusterConfigurationOnly);

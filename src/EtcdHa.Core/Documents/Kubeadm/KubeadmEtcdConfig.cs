@@ -4,8 +4,9 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.Kubeadm;
 
 /// <summary>
-/// The etcd settings in a member's kubeadm configuration, independent of the API version. They are built from a topology, or read from a
-/// file without applying defaults. A null property is omitted from the file, so kubeadm's default applies.
+/// The etcd settings in a member's kubeadm configuration, in a form that works for every kubeadm API version. The settings are built from a
+/// topology, or read from a kubeadm configuration file without applying defaults. When the settings are written to a file, null properties
+/// are omitted, so that kubeadm uses its defaults for them.
 /// </summary>
 internal sealed record KubeadmEtcdConfig
 {
@@ -13,8 +14,8 @@ internal sealed record KubeadmEtcdConfig
     public required string ApiVersion { get; init; }
 
     /// <summary>
-    /// Whether the API version is v1beta4. In v1beta4, extra arguments are a list that keeps order and duplicates. It also adds extraEnvs,
-    /// encryptionAlgorithm, validity periods and timeouts.
+    /// Whether the kubeadm API version is v1beta4. That version stores extra arguments as a list, so their order and any duplicates are
+    /// preserved. v1beta4 also adds fields for extra environment variables, the key algorithm, certificate validity periods and timeouts.
     /// </summary>
     public bool HasLists => ApiVersion == KubeadmApiVersions.WithLists;
 
@@ -46,9 +47,9 @@ internal sealed record KubeadmEtcdConfig
     public IReadOnlyList<string> PeerCertSans { get; init; } = [];
 
     /// <summary>
-    /// The extra etcd arguments in their original order. Arguments read from a kubeadm configuration file have the order of that file.
-    /// Arguments generated from a topology have the order of the kubeadm HA etcd guide. <see cref="ConvertedExtraArgs"/> has the order in
-    /// which kubeadm applies the arguments.
+    /// The extra etcd arguments, unsorted. If they were read from a kubeadm configuration file, they are in the same order as in that file.
+    /// If they were generated from a topology, they are in the same order as in the kubeadm HA etcd guide. For the order in which kubeadm
+    /// applies the arguments, see <see cref="ConvertedExtraArgs"/>.
     /// </summary>
     public IReadOnlyList<EtcdNameValue> ExtraArgs { get; init; } = [];
 

@@ -126,8 +126,8 @@ internal sealed class KubeadmMember
         }
     }
 
-    // Compares the value of an etcd argument in a kubeadm configuration file with the value that EtcdHa generates. Returns a warning if the
-    // difference is known to be harmless; otherwise returns null. Harmless differences are common in clusters that were built or expanded
+    // Returns a warning if an etcd argument in a kubeadm configuration file differs harmlessly from the value that EtcdHa generates.
+    // Returns null if the difference is not known to be harmless. Harmless differences are common in clusters that were built or expanded
     // manually.
     private static string? HarmlessDifferenceWarning(string name, string[] values, string expected) => name switch
     {

@@ -6,9 +6,10 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// Writes the KubeletConfiguration file of an etcd host. The fields from the kubeadm HA etcd guide come first, followed by the user's
-/// settings. The file disables the kubelet's webhook authentication and authorization, because they need an API server and a standalone
-/// kubelet has none (kubernetes/kubernetes#68939). Disabling them is safe only because the kubelet listens on 127.0.0.1.
+/// Writes the KubeletConfiguration file of an etcd host. The file starts with the fields that the kubeadm HA etcd guide sets, followed by
+/// the user's settings. The file disables the kubelet's webhook authentication and authorization. Both features need an API server, and the
+/// standalone kubelet on an etcd host has none (kubernetes/kubernetes#68939). Disabling the features is safe only because the kubelet
+/// listens on 127.0.0.1.
 /// </summary>
 internal static class KubeletConfiguration
 {

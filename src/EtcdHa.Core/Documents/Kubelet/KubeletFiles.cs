@@ -3,8 +3,9 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Documents.Kubelet;
 
 /// <summary>
-/// Generates the configuration files of a standalone kubelet, which runs only static pods and needs no control plane. The files follow the
-/// kubeadm HA etcd guide: a systemd drop-in with flags up to Kubernetes 1.26, and a drop-in with a KubeletConfiguration since 1.27.
+/// Generates the configuration files of a standalone kubelet. A standalone kubelet runs only static pods and needs no control plane. The
+/// files are based on the kubeadm HA etcd guide. For Kubernetes 1.26 and earlier, a systemd drop-in configures the kubelet with
+/// command-line flags. For 1.27 and later, the drop-in points the kubelet to a KubeletConfiguration file.
 /// </summary>
 internal static partial class KubeletFiles
 {
@@ -61,8 +62,8 @@ internal static partial class KubeletFiles
             yield return "--allow-privileged=true";
         }
 
-        // Pass --cgroup-driver to the kubelet, with one exception. The flag is omitted if the systemd drop-in follows the kubeadm HA etcd
-        // guide for Kubernetes 1.13 and the driver is cgroupfs. That guide has no such flag, and cgroupfs is the kubelet's default.
+        // Omit --cgroup-driver only if the driver is cgroupfs and the systemd drop-in has the format for Kubernetes 1.13. The kubeadm HA
+        // etcd guide for 1.13 does not use this flag, and cgroupfs is the kubelet's default driver.
         if (!isFirst || settings.CgroupDriver != "cgroupfs")
         {
             yield return "--cgroup-driver=" + settings.CgroupDriver;

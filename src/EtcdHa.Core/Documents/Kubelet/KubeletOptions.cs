@@ -5,10 +5,11 @@ namespace EtcdHa.Core.Documents.Kubelet;
 /// except for the path of the configuration file.
 /// </summary>
 /// <param name="ManifestDirectory">The static pod manifest folder that the kubelet watches. The kubelet runs every file in it.</param>
-/// <param name="ConfigPath">The KubeletConfiguration file. The kubeadm HA etcd guide uses kubelet.service.d/kubelet.conf
-/// (<see cref="GuideConfigPath"/>). systemd reads that file as another drop-in and warns about every line, so the default is a different
-/// path.</param>
-/// <param name="DropInPath">The systemd drop-in; its name must sort after kubeadm's <c>10-kubeadm.conf</c>.</param>
+/// <param name="ConfigPath">The path of the KubeletConfiguration file. The kubeadm HA etcd guide puts this file at
+/// kubelet.service.d/kubelet.conf (<see cref="GuideConfigPath"/>). EtcdHa uses a different default, because systemd mistakes a file at the
+/// guide's path for a drop-in, and warns about every line.</param>
+/// <param name="DropInPath">The path of the kubelet's systemd drop-in. The file name must sort after kubeadm's
+/// <c>10-kubeadm.conf</c>.</param>
 /// <param name="CgroupDriver">The cgroup driver, <c>systemd</c> or <c>cgroupfs</c>, or null to use the container runtime's driver.</param>
 /// <param name="ContainerRuntimeEndpoint">The container runtime's socket, <c>unix://…</c>, or null to detect it.</param>
 /// <param name="Setting">Additional KubeletConfiguration fields as a JSON object, or null.</param>

@@ -1,11 +1,11 @@
 namespace EtcdHa.Core.Documents.Kubelet;
 
-/// <summary>The resolved kubelet settings for one host. The defaults follow the kubeadm HA etcd guide.</summary>
-/// <param name="Generation">The kubelet configuration format. Never <see cref="EtcdKubeletGeneration.Auto"/>.</param>
-/// <param name="Release">The kubelet's minor version; null when it is not known.</param>
+/// <summary>The effective kubelet settings for one host. The default values come from the kubeadm HA etcd guide.</summary>
+/// <param name="Generation">The format of the kubelet's configuration. The value is never <see cref="EtcdKubeletGeneration.Auto"/>.</param>
+/// <param name="Release">The Kubernetes minor version of the kubelet; null if it is unknown.</param>
 /// <param name="CgroupDriver">The cgroup driver, <c>systemd</c> or <c>cgroupfs</c>.</param>
-/// <param name="ContainerRuntimeEndpoint">The container runtime's socket, <c>unix://…</c>, or null for dockershim or the kubelet's
-/// default.</param>
+/// <param name="ContainerRuntimeEndpoint">The container runtime's socket, as a <c>unix://</c> URL. Null if the kubelet uses dockershim or
+/// its default socket.</param>
 internal sealed record KubeletSettings(
     EtcdKubeletGeneration Generation = EtcdKubeletGeneration.ConfigFile,
     KubeletRelease? Release = null,

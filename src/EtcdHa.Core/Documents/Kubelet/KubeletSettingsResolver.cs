@@ -6,12 +6,15 @@ namespace EtcdHa.Core.Documents.Kubelet;
 /// </summary>
 internal static class KubeletSettingsResolver
 {
-    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If null or unparsable, the topology's Kubernetes version is
-    /// used.</param>
-    /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c>, <c>KubeletFieldUnsupported</c>: this kubelet does not support the
-    /// requested configuration format. Also <c>KubeletSettingUnsupported</c>, <c>ContainerRuntimeAmbiguous</c>,
-    /// <c>ContainerRuntimeEndpointInvalid</c>, <c>ContainerdCriDisabled</c>, <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and
-    /// <c>CgroupDriverMismatch</c>.</exception>
+    /// <summary>
+    /// Determines the kubelet settings for a host from the requested options, the kubelet's version and the host's container runtimes.
+    /// </summary>
+    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If the output is null or cannot be parsed, the topology's
+    /// Kubernetes version is used.</param>
+    /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c> or <c>KubeletFieldUnsupported</c>: the host's kubelet does not support
+    /// the requested configuration format. The other possible error IDs are <c>KubeletSettingUnsupported</c>,
+    /// <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>, <c>ContainerdCriDisabled</c>,
+    /// <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and <c>CgroupDriverMismatch</c>.</exception>
     public static KubeletSettings Decide(
         string host, KubeletOptions options, string? kubeletVersion, string topologyVersion, IReadOnlyList<ObservedRuntime> found)
     {
@@ -86,9 +89,9 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    // Returns the host's container runtimes that the kubelet could use. Two special rules apply to a host with Docker, up to Kubernetes
-    // 1.23. First, containerd is left out, as in kubeadm, because it is installed as part of Docker. Second, if cri-dockerd is installed,
-    // cri-dockerd is returned instead of Docker.
+    // Returns the host's container runtimes that the kubelet could use. Two special rules apply if the host has Docker and the kubelet
+    // version is 1.23 or older. First, containerd is not returned, because Docker installs containerd for its own use. kubeadm has the same
+    // rule. Second, if cri-dockerd is installed, cri-dockerd is returned instead of Docker.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;

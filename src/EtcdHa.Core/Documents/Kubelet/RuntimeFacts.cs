@@ -52,9 +52,9 @@ internal static partial class RuntimeFacts
             return new(EtcdContainerRuntime.Containerd, socket, null, version);
         }
 
-        // Determine the effect of the systemd_cgroup setting in containerd's configuration. containerd 2 ignores the setting. In containerd
-        // 1, the setting works only with the runtime type io.containerd.runtime.v1.linux (the default before 1.3). With any other runtime
-        // type, the setting prevents containerd's CRI plugin from loading.
+        // Determine the effect of the systemd_cgroup setting in containerd's configuration. containerd 2.x ignores the setting. In
+        // containerd 1.x, the setting works only if the runtime type is io.containerd.runtime.v1.linux, the default before containerd 1.3.
+        // If the runtime type is different, the setting prevents containerd's CRI plugin from loading.
         bool hasFlag = config.PluginSystemdCgroup && !(version >= Second);
         bool isFirstType = config.RuntimeType is { } type
             ? type == "io.containerd.runtime.v1.linux"

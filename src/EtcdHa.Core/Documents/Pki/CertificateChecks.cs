@@ -9,8 +9,9 @@ namespace EtcdHa.Core.Documents.Pki;
 /// It also reuses an existing CA file without checking that the file holds a CA certificate.
 /// </summary>
 /// <remarks>
-/// Most checks mirror what etcd enforces through Go's crypto/x509 package (Go 1.24), and their comments name the Go function. A CA's path
-/// length constraint is not checked, because it limits only intermediate CAs, and the etcd CA signs leaf certificates directly.
+/// Most checks in this class mirror a check that etcd performs through Go's crypto/x509 package (Go 1.24). The comment on each such check
+/// names the corresponding Go function. A CA's path length constraint is not checked. That constraint limits only intermediate CAs, and the
+/// etcd CA signs leaf certificates directly.
 /// </remarks>
 internal static class CertificateChecks
 {
@@ -68,9 +69,9 @@ internal static class CertificateChecks
             ? ProfileComparison.Differences(certificate.Extensions, profile, isStrict: true) : [];
 
     /// <summary>
-    /// Returns a description of each problem with a certificate signing request. The list is empty if the request is valid. The subject,
-    /// SANs and key usages must be exactly the expected ones, because a CA would sign the request even if they were wrong.
-    /// <see cref="CheckLeaf"/>, in contrast, tolerates extra entries in a signed certificate.
+    /// Returns a description of each problem with a certificate signing request. The list is empty if the request is valid. The request's
+    /// subject, SANs and key usages must match <paramref name="profile"/> exactly, because a CA would also sign a request with wrong
+    /// values. For a certificate that is already signed, <see cref="CheckLeaf"/> is less strict and tolerates additional values.
     /// </summary>
     public static IReadOnlyList<string> CheckRequest(string requestPem, CertificateKey key, CertificateProfile profile)
     {
@@ -143,8 +144,8 @@ internal static class CertificateChecks
     }
 
     /// <summary>
-    /// Returns warnings to show before a valid CA issues leaf certificates. kubeadm issues certificates that outlive their CA, with at most
-    /// a warning. Those certificates stop working when the CA expires.
+    /// Returns a warning if newly issued leaf certificates would expire later than their CA. Such certificates stop working when the CA
+    /// expires. kubeadm does not refuse to issue them; at most, it prints a warning.
     /// </summary>
     public static IReadOnlyList<string> CaWarnings(EtcdCertificate ca, TimeSpan leafValidity, DateTimeOffset now)
         => now + leafValidity > ca.NotAfter

@@ -4,9 +4,10 @@ using System.Security.Cryptography;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Creates certificates that are identical to kubeadm's except for the random parts: key, serial number and signature. NotBefore is set as
-/// the selected kubeadm version sets it. NotAfter is the time of issue plus the validity period. Both times are truncated to whole seconds.
-/// Keys and serial numbers come from the operating system's cryptographic random source.
+/// Creates certificates that are identical to kubeadm's except for the random parts: key, serial number and signature. kubeadm versions
+/// differ in how they set NotBefore, and this class imitates the version that the caller selects. NotAfter is the time of issue plus the
+/// validity period. NotBefore and NotAfter are truncated to whole seconds. Keys and serial numbers come from the operating system's
+/// cryptographic random source.
 /// </summary>
 internal static class CertificateFactory
 {

@@ -15,8 +15,8 @@ internal sealed record CertificateProfile(
     bool ClientAuth)
 {
     /// <summary>
-    /// The organization (O) in the certificate's subject, written before the common name. Only client certificates for Kubernetes versions
-    /// before 1.29 have an organization; otherwise null.
+    /// The organization (O) in the certificate's subject, where it precedes the common name. Only client certificates for Kubernetes
+    /// versions before 1.29 have an organization. The value is null for all other certificates.
     /// </summary>
     public string? Organization { get; init; }
 

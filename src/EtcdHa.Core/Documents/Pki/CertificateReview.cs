@@ -6,8 +6,8 @@ namespace EtcdHa.Core.Documents.Pki;
 internal sealed class CertificateReview(DateTimeOffset now, TimeSpan soon)
 {
     /// <summary>
-    /// How long before a certificate expires EtcdHa starts to warn about it. kubeadm's leaf certificates are valid for a year, and a
-    /// month's notice is enough to renew them in a maintenance window.
+    /// EtcdHa warns about a certificate if the certificate expires within this period. kubeadm's leaf certificates are valid for a year,
+    /// and a month's notice is enough to renew them in a maintenance window.
     /// </summary>
     public static readonly TimeSpan ExpiryWarningPeriod = TimeSpan.FromDays(30);
 

@@ -37,15 +37,16 @@ internal sealed record KubeadmCertificateRules
     public required bool CaSerialIsRandom { get; init; }
 
     /// <summary>
-    /// How far kubeadm backdates the CA certificate's NotBefore time. The value is 5 minutes since Kubernetes 1.28, and backported to
-    /// 1.25.13, 1.26.8 and 1.27.5 (kubernetes/kubernetes#118922, #119115, #119114, #119113). It is zero in earlier versions.
+    /// How far kubeadm backdates the CA certificate's NotBefore time. The value is 5 minutes since Kubernetes 1.28. That change was
+    /// backported to 1.25.13, 1.26.8 and 1.27.5 (kubernetes/kubernetes#118922, #119115, #119114, #119113). Versions without the change use
+    /// zero.
     /// </summary>
     public required TimeSpan CaBackdating { get; init; }
 
     /// <summary>
-    /// How long before the time of issue kubeadm sets the NotBefore time of a leaf certificate. The value is 5 minutes since Kubernetes
-    /// 1.31 (kubernetes/kubernetes#124652). The value is null for earlier versions, in which kubeadm copies NotBefore from the CA
-    /// certificate.
+    /// How far kubeadm backdates a leaf certificate's NotBefore time when it issues the certificate. The value is 5 minutes since
+    /// Kubernetes 1.31 (kubernetes/kubernetes#124652). The value is null for earlier versions, in which kubeadm copies NotBefore from the
+    /// CA certificate.
     /// </summary>
     public required TimeSpan? LeafBackdating { get; init; }
 
@@ -88,8 +89,8 @@ internal sealed record KubeadmCertificateRules
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>.</exception>
     public static KubeadmCertificateRules Of(EtcdTopology topology) => Of(KubernetesVersion.Parse(topology.KubernetesVersion));
 
-    // Checks whether kubeadm of the given Kubernetes version has a certain feature. The parameter "first" is the Kubernetes minor version
-    // that introduced the feature. The parameter "backports" lists the older Kubernetes patch releases to which the feature was backported.
+    // Checks whether the given Kubernetes version includes a change to kubeadm. The parameter "first" is the Kubernetes minor version that
+    // introduced the change. The parameter "backports" lists the patch releases of older minor versions that also received the change.
     private static bool IsSince(KubernetesVersion version, int first, params (int Minor, int Patch)[] backports)
         => version.IsSince(first) || backports.Any(b => version.Major == 1 && version.Minor == b.Minor && version.Patch >= b.Patch);
 }

@@ -31,8 +31,8 @@ internal static class KubeadmCertificates
     public const string ApiServerClientName = "apiserver-etcd-client";
 
     /// <summary>
-    /// The file names, without extension, of the certificates that etcd accepts from a client. The healthcheck-client certificate is listed
-    /// first; it exists on every host that kubeadm set up.
+    /// The file names, without extension, of the certificates that can be used as etcd client certificates. The healthcheck-client
+    /// certificate comes first in the list, and exists on every etcd host that kubeadm set up.
     /// </summary>
     public static IReadOnlyList<string> ClientNames { get; } = [HealthcheckClientName, ApiServerClientName, ServerName];
 

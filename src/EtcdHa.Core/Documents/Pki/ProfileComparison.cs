@@ -3,8 +3,11 @@ namespace EtcdHa.Core.Documents.Pki;
 /// <summary>Describes how a certificate or certificate request differs from the expected SANs and key usages.</summary>
 internal static class ProfileComparison
 {
-    /// <summary>Describes each difference between a certificate's SANs and key usages and the expected ones.</summary>
-    /// <param name="isStrict">Whether to also report extra SANs and key usages, although etcd accepts them.</param>
+    /// <summary>
+    /// Compares a certificate's SANs and key usages with the expected values, and returns a description of each difference.
+    /// </summary>
+    /// <param name="isStrict">Whether to also report SANs and key usages that the certificate has in addition to the expected values. Such
+    /// additions do not cause etcd to reject the certificate.</param>
     public static IEnumerable<string> Differences(ExtensionValues extensions, CertificateProfile profile, bool isStrict)
     {
         IReadOnlyList<AlternativeName> names = profile.AlternativeNames;

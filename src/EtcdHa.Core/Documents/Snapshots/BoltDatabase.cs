@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal sealed class BoltDatabase
 {
-    // The maximum size in bytes of a bbolt page that this reader accepts. bbolt may put four entries on one page, however large they are.
-    // etcd recommends at most 10 MiB per request, so the limit allows a page with four entries of 10 MiB.
+    // The maximum size in bytes of a bbolt page that this reader accepts. bbolt may put four key-value pairs on one page, regardless of
+    // their size. etcd recommends at most 10 MiB per request, so this maximum leaves room for four pairs of 10 MiB each.
     private const int MaxPageLength = 48 << 20;
 
     // The maximum size in bytes of a branch page (an inner node of bbolt's B+ tree) that this reader accepts. A valid branch page is small,
@@ -113,8 +113,8 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>
-    /// Checks that every database page that no bucket uses is on bbolt's list of free pages. The check is skipped if the database stores no
-    /// such list, which is normal for etcd. Call this method after all buckets have been read.
+    /// Checks that every unused database page is on bbolt's list of free pages. A page is unused if it belongs to no bucket, so read all
+    /// buckets before calling this method. The check is skipped if the database stores no list of free pages, which is normal for etcd.
     /// </summary>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public void CheckFreePages()
@@ -190,8 +190,8 @@ internal sealed class BoltDatabase
             throw SnapshotDamageException.Malformed(id, "is not a valid page of the bbolt database's B+ tree");
         }
 
-        // Copy this branch page (an inner node of the B+ tree), because reading its child pages overwrites the buffer that holds it. Take
-        // the memory for the copy from an array pool, to avoid allocating for each of thousands of branch pages.
+        // Copy this branch page (an inner node of the B+ tree) out of the read buffer, because reading the child pages overwrites that
+        // buffer. Rent the memory for the copy from an array pool, because a database can have thousands of branch pages.
         byte[] own = ArrayPool<byte>.Shared.Rent(page.Bytes.Length);
         page.Bytes.CopyTo(own);
         var branch = new BoltPage(id, own.AsSpan(0, page.Bytes.Length), from, to);

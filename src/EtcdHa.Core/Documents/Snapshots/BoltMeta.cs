@@ -3,10 +3,12 @@ using System.Buffers.Binary;
 namespace EtcdHa.Core.Documents.Snapshots;
 
 /// <summary>
-/// The metadata of a bbolt database. bbolt writes it to the first two pages alternately, so one copy stays valid if a write is interrupted.
+/// The metadata of a bbolt database, which is the file format that etcd stores its data in. The first two pages of the file each hold a
+/// copy of the metadata. bbolt updates the copies alternately, so one copy stays valid if a write is interrupted.
 /// </summary>
-/// <param name="Root">The root page, which lists the buckets.</param>
-/// <param name="Freelist">The first freelist page, or null if the freelist is not stored. etcd does not store it.</param>
+/// <param name="Root">The number of the root page. The root page lists the database's buckets.</param>
+/// <param name="Freelist">The number of the page where the list of free pages starts. Null if the file has no such list, which is the case
+/// for files that etcd writes.</param>
 /// <param name="PageCount">The number of pages, including the two meta pages.</param>
 internal sealed record BoltMeta(int PageSize, ulong Root, ulong? Freelist, ulong PageCount, ulong Transaction)
 {

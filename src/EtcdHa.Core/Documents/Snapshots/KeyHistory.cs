@@ -53,10 +53,11 @@ internal sealed class KeyHistory
 
     /// <summary>
     /// Computes the hash of the snapshot's keys and values in the same way as etcd's HashKV call (mvcc/hash.go). The hash covers the data
-    /// up to the revision that was passed to the constructor.
+    /// up to the etcd revision that was passed to the constructor.
     /// </summary>
-    /// <param name="compactRevision">The compaction revision of the member whose hash is to be reproduced. It may be later than the
-    /// snapshot's compaction revision. Null if the member has never compacted.</param>
+    /// <param name="compactRevision">The revision at which a member last compacted its data, or null if that member has never compacted.
+    /// The result can then be compared with that member's HashKV result. The member may have compacted after the snapshot was
+    /// taken.</param>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public uint Hash(long? compactRevision)
     {
@@ -64,9 +65,9 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // Hash the same key versions as etcd's HashKV call, so that the two hashes can be compared. HashKV skips the old key versions
-            // that a compaction removes, even if they are still stored. There is one exception: if all keys have been deleted, HashKV
-            // includes the old versions.
+            // Hash the same key versions as etcd's HashKV call, so that this hash can be compared with etcd's. HashKV skips key versions
+            // that have been compacted, even if they are still in the database file. Exception: if every key has been deleted, HashKV
+            // includes the compacted versions.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
@@ -79,8 +80,9 @@ internal sealed class KeyHistory
         return hash.Value;
     }
 
-    // Finds the newest version of each etcd key in the snapshot, and stores the results in a hash table. The array "hashes" holds the hash
-    // of each key. The array "newest" holds the position of the key's newest version in the snapshot, or -1 if the key was deleted.
+    // Finds the newest version of each etcd key in the snapshot. The results go into a hash table that consists of two parallel arrays.
+    // "hashes" holds the hash of each key. "newest" holds the position of the key's newest version in the snapshot, or -1 if the key was
+    // deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {
         Read((number, revision, record) =>

@@ -9,8 +9,8 @@ internal static class SnapshotChecksum
     // SHA-256 checksum (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private const int SectorLength = 512;
 
-    // The maximum number of empty bbolt transactions that a snapshot file may have gained since it was saved, and still pass checksum
-    // verification. A tool adds such transactions when it opens the file for writing; for example, etcdutl hashkv adds one or two.
+    // The maximum number of empty bbolt transactions that checksum verification tolerates in a snapshot file. A tool adds empty
+    // transactions when it opens the saved snapshot for writing. For example, etcdutl hashkv adds one or two.
     private const int MaxTransactions = 4;
 
     /// <summary>Hashes a snapshot file, and verifies the checksum at the end of the file.</summary>
@@ -57,8 +57,9 @@ internal static class SnapshotChecksum
         {
             for (int i = 0; i < hashes.Length; i++)
             {
-                // The original transaction IDs in the snapshot's two bbolt meta pages are unknown, so each loop iteration hashes the pages
-                // with a different guess. In a newly saved snapshot, the ID in the second page is one less than the ID in the first page.
+                // Reconstruct the snapshot's two bbolt meta pages as they were when the snapshot was saved. Their original transaction IDs
+                // are unknown, so each loop iteration tries a different pair of IDs. In a newly saved snapshot, the second page's ID is one
+                // less than the first page's ID.
                 BoltMeta.Renumber(pages, newest - (ulong)i);
                 BoltMeta.Renumber(pages.AsSpan(first.PageSize), newest - (ulong)i - 1);
                 hashes[i].AppendData(pages);

@@ -47,11 +47,11 @@ internal sealed class ApiServerManifest
         => ServersOf(EtcdCommandLine.Flags(arguments).Select(f => (Normal(f.Name), f.Value)));
 
     /// <summary>
-    /// Returns the text of the API server's manifest with the etcd endpoints replaced and any missing flags added. The rest of the manifest
-    /// is preserved byte for byte.
+    /// Returns the text of the API server's manifest with new etcd endpoints. The flags in <paramref name="files"/> are added if the
+    /// manifest lacks them. The rest of the manifest is preserved byte for byte.
     /// </summary>
     /// <param name="files">The flags to add if the manifest does not already set them.</param>
-    /// <returns>The new text, or null if the API server's arguments are not each on their own line. Such a manifest must be edited by
+    /// <returns>The new text. Null if the manifest does not put each API server argument on its own line; such a manifest must be edited by
     /// hand.</returns>
     public string? With(IReadOnlyList<string> servers, IReadOnlyList<(string Name, string Value)> files)
     {

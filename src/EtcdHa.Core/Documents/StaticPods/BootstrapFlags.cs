@@ -10,9 +10,10 @@ internal static class BootstrapFlags
     private const string Flags = "    - --initial-cluster";
 
     /// <summary>
-    /// Returns the etcd manifest that a host should have: normally the desired manifest. Returns the host's existing manifest instead if
-    /// the two differ only in the flag order or in the <c>--initial-cluster*</c> flags. This avoids a needless restart after a membership
-    /// change, because etcd ignores the <c>--initial-cluster*</c> flags after its first start.
+    /// Chooses between a host's existing etcd manifest and the desired manifest. Returns the existing manifest if the two differ only in
+    /// the flag order or in the <c>--initial-cluster*</c> flags. For any other difference, returns the desired manifest. Keeping the
+    /// existing manifest avoids a needless restart after a membership change: etcd ignores the <c>--initial-cluster*</c> flags after its
+    /// first start.
     /// </summary>
     /// <param name="found">The manifest on the host; null if there is none.</param>
     public static string Keep(EtcdTopology topology, string desired, string? found)

@@ -1,9 +1,10 @@
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// The effective settings of an etcd process, from any source: <c>--name=x</c>, <c>--name x</c>, <c>-name=x</c>, <c>ETCD_NAME=x</c> or a
-/// configuration file. As in etcd, a configuration file replaces all other sources, and flags override environment variables
-/// (server/etcdmain/config.go).
+/// The effective settings of an etcd process. A setting can come from a flag (<c>--name=x</c>, <c>--name x</c> or <c>-name=x</c>), an
+/// environment variable (<c>ETCD_NAME=x</c>) or a configuration file. This class follows etcd's precedence rules
+/// (server/etcdmain/config.go). Flags override environment variables. If there is a configuration file, both flags and environment
+/// variables are ignored.
 /// </summary>
 internal sealed class EtcdCommandLine
 {

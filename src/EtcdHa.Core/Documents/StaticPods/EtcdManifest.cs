@@ -3,8 +3,9 @@ using EtcdHa.Core.Documents.Kubeadm;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// Writes the etcd static pod manifest. The output is byte for byte what <c>kubeadm init phase etcd local</c> writes for the topology's
-/// Kubernetes version and the configuration from <see cref="KubeadmConfigWriter"/> (kubeadm phases/etcd/local.go).
+/// Writes the etcd static pod manifest. The manifest is byte for byte the same as the output of <c>kubeadm init phase etcd local</c>
+/// (kubeadm source: phases/etcd/local.go). This holds when kubeadm has the topology's Kubernetes version and reads the configuration file
+/// that <see cref="KubeadmConfigWriter"/> writes.
 /// </summary>
 internal static class EtcdManifest
 {

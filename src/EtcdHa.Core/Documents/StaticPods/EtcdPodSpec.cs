@@ -8,8 +8,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// The inputs from which kubeadm builds the etcd pod. This type must match kubeadm's behavior even for configurations that EtcdHa never
-/// generates, because the tests compare its output with real kubeadm output for such configurations.
+/// The settings from which kubeadm builds the etcd pod. This type must give the same result as kubeadm, even for kubeadm configurations
+/// that EtcdHa never generates. The tests use such configurations to compare EtcdHa's etcd manifest with kubeadm's manifest.
 /// </summary>
 internal sealed partial record EtcdPodSpec
 {

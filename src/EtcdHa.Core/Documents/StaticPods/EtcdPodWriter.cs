@@ -152,8 +152,8 @@ internal sealed class EtcdPodWriter
     // Writes the liveness probe as kubeadm's util/staticpod does.
     private void LivenessProbe(EtcdPodSpec spec)
     {
-        // Choose the initial delay and the period of the liveness probe. If the pod has no startup probe, the initial delay is 15 seconds
-        // instead of 10, and the period is left at Kubernetes' default. The value 0 stands for the default period.
+        // Choose the initial delay and the period of the liveness probe. If the pod has a startup probe, both are 10 seconds. If the pod
+        // has no startup probe, the initial delay is 15 seconds and the period is 0, which stands for Kubernetes' default period.
         (int initialDelay, int period) = spec.Shape.StartupPath is null ? (15, 0) : (10, 10);
         if (spec.Shape.ListensForMetrics)
         {

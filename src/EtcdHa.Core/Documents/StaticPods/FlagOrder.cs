@@ -3,8 +3,9 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// Reorders a manifest's flags to avoid needless restarts. kubeadm's flag order differs between patch releases. etcd ignores the order of
-/// different flags, but the kubelet restarts a pod whose command changes in any way.
+/// Reorders the etcd flags in a new manifest to match the manifest on the host, so that etcd is not restarted needlessly. Different kubeadm
+/// patch releases write the flags in different orders. The order does not matter to etcd, unless a flag is repeated. However, the kubelet
+/// restarts a pod whenever the pod's command line changes.
 /// </summary>
 internal static partial class FlagOrder
 {

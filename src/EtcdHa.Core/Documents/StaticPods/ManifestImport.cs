@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
 /// Builds a topology from the etcd manifests of a running cluster. This class generates manifests from several candidate topologies, and
-/// picks the candidate whose manifests are closest to the existing manifests. The generated and existing manifests are identical if the
-/// cluster was built by following the kubeadm HA etcd guide. Otherwise, <see cref="ManifestDifference"/> reports the differences.
+/// picks the candidate whose manifests are closest to the existing manifests. If the cluster was built by following the kubeadm HA etcd
+/// guide, the generated manifests equal the existing manifests. If they differ, <see cref="ManifestDifference"/> reports the differences.
 /// </summary>
 internal static class ManifestImport
 {
@@ -81,9 +81,9 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Returns the Kubernetes versions whose kubeadm may have generated the cluster's etcd manifests. The candidates are the Kubernetes
-    // versions found on the hosts, and every Kubernetes version that uses the cluster's etcd image tag by default. If no Kubernetes version
-    // uses that tag by default, the newest patch release of each Kubernetes minor version is a candidate.
+    // Returns the Kubernetes versions whose kubeadm may have generated the cluster's etcd manifests. The result includes the Kubernetes
+    // versions found on the hosts. It also includes every Kubernetes version whose default etcd image has the same tag as the cluster's
+    // etcd image. If no default image has that tag, the result includes the newest patch release of each Kubernetes minor version.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -210,9 +210,10 @@ internal static class ManifestImport
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // Returns the etcd flags in the member's manifest that must become extra arguments in the imported topology. A flag with kubeadm's
-        // default value is left out, with two exceptions. It is kept if it occurs more than once. It is also kept if it follows kubeadm's
-        // own alphabetically sorted flags, because newer kubeadm versions append the user's extra arguments after those flags.
+        // Returns the etcd flags in the member's manifest that must become extra arguments in the imported topology. A flag that has
+        // kubeadm's default value is normally left out. Such a flag is kept if the manifest lists it more than once. It is also kept if its
+        // position shows that the user added it: newer kubeadm versions write their own flags first, in alphabetical order, and the user's
+        // flags last.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -237,8 +238,8 @@ internal static class ManifestImport
                 ?? (Member.ClientUrls.Count > 0 ? Member.ClientUrls[0] : null);
         }
 
-        // Returns the member's IP address from the first source that has one: the peer URL, --listen-peer-urls, or the SANs of the peer
-        // certificate. In a peer certificate from kubeadm, the first IP address is the host's address.
+        // Returns the member's IP address. The method looks for an IP address in the member's peer URL, then in --listen-peer-urls, and
+        // then in the SANs of the peer certificate. kubeadm puts the host's address first among the IP addresses in those SANs.
         private string Address()
         {
             string[] hosts =

@@ -22,8 +22,9 @@ internal sealed record ObservedMember(
 }
 
 /// <summary>
-/// The facts, such as the key algorithm, that Import-EtcdCluster needs but cannot read from the etcd manifests. They include hints about
-/// the Kubernetes version, because kubeadm generates identical manifests for several Kubernetes versions.
+/// The cluster settings that Import-EtcdCluster needs but cannot read from the etcd manifests, such as the certificates' key algorithm. The
+/// settings include hints about the Kubernetes version. The manifests alone do not identify that version, because several kubeadm versions
+/// generate identical manifests.
 /// </summary>
 internal sealed record ObservedSettings
 {

@@ -5,11 +5,13 @@ using static EtcdHa.Core.Documents.StaticPods.ManifestDifference;
 
 namespace EtcdHa.Core.Documents.StaticPods;
 
-/// <summary>A parsed etcd static pod manifest, whether or not kubeadm wrote it.</summary>
+/// <summary>A parsed etcd static pod manifest. The manifest does not have to come from kubeadm.</summary>
 /// <param name="Image">The full image reference, or null if the manifest has none.</param>
-/// <param name="Flags">The command's flags in order, without leading dashes. Paths are host paths.</param>
-/// <param name="Environment">The container's environment variables. Paths are host paths.</param>
-/// <param name="HealthCheckTimeout">How long the startup probe may fail, or null if the pod has no kubeadm-style startup probe.</param>
+/// <param name="Flags">The etcd flags in manifest order, without leading dashes. Container paths in the values are translated to host
+/// paths.</param>
+/// <param name="Environment">The container's environment variables. Container paths in the values are translated to host paths.</param>
+/// <param name="HealthCheckTimeout">How long the startup probe may keep failing before the kubelet restarts etcd. Null if the pod has no
+/// startup probe of the kind that kubeadm generates.</param>
 internal sealed record ObservedPod(
     string? Image, IReadOnlyList<EtcdNameValue> Flags, IReadOnlyList<EtcdEnvironmentVariable> Environment, TimeSpan? HealthCheckTimeout)
 {

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Documents.Steps;
 internal sealed record StagedKey(string Sha256, CertificateKey Key);
 
 /// <summary>
-/// The certificates, keys and kubeadm configuration that a member's host should have, according to the staging folder. A file that is no
-/// longer in the staging folder is null or omitted here.
+/// The certificates, keys and kubeadm configuration that a member's host should have, according to the staging folder. If a file was
+/// removed from the staging folder, this record has a null value or no entry for that file.
 /// </summary>
 /// <param name="IncludesCaKey">Whether the CA key is expected on the host. If <see cref="IsCaKeyOptional"/> is true, the key may also be
 /// absent.</param>

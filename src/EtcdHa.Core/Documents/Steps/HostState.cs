@@ -14,7 +14,7 @@ internal enum PathKind
 
 /// <summary>The observed state of a path on a host.</summary>
 /// <param name="Owner">The owner as <c>user:group</c>. Empty if the path does not exist.</param>
-/// <param name="Sha256">SHA-256 of a file's content in lower-case hex; empty for anything else.</param>
+/// <param name="Sha256">The SHA-256 hash of the file's content in lower-case hex. Empty if the path is not a file.</param>
 /// <param name="ModifiedAt">The modification time, in Unix seconds by the host's clock.</param>
 internal sealed record PathState(PathKind Kind, string Owner, int Mode, string Sha256, long ModifiedAt)
 {

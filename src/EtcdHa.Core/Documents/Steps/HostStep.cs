@@ -3,10 +3,10 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Documents.Steps;
 
 /// <summary>
-/// One piece of desired state on a host, such as a file or a running systemd unit. <see cref="StepComparer"/> compares a step with the
-/// host's actual state, and <c>HostSession</c> applies it. In a step, a path that starts with <c>~/</c> refers to the SSH user's home
-/// directory, and the owner <see cref="SshUserOwner"/> refers to the SSH user and their group. These two placeholders are replaced with
-/// real values after the host is inspected.
+/// A step describes one piece of desired state on a host, such as a file or a running systemd unit. <see cref="StepComparer"/> compares the
+/// step with the host's actual state, and <c>HostSession</c> applies the step. A step can contain two placeholders, which are replaced with
+/// real values after the host is inspected. The path prefix <c>~/</c> stands for the SSH user's home directory. The file owner
+/// <see cref="SshUserOwner"/> stands for the SSH user and that user's group.
 /// </summary>
 internal abstract record HostStep
 {
@@ -100,12 +100,12 @@ internal sealed record PendingFileStep(string Path, string Owner, int Mode) : Ho
 }
 
 /// <summary>
-/// A step that moves a member's etcd data out of the way, by adding a timestamp to the directory's name. <see cref="StepComparer"/> cannot
-/// decide whether the move is needed, because it does not check which cluster and member the data belongs to. It therefore never reports
-/// this step as needed.
+/// A step that moves a member's etcd data out of the way, by adding a timestamp to the directory's name. <see cref="StepComparer"/> never
+/// reports this step as needed. That decision depends on which cluster and member the data belongs to, and <see cref="StepComparer"/> does
+/// not have this information.
 /// </summary>
-/// <param name="DataDirectory">The data directory. Its <c>member</c> subdirectory is moved.</param>
-/// <param name="LogDirectory">The write-ahead log directory. It is also moved if it is outside the data directory.</param>
+/// <param name="DataDirectory">etcd's data directory. Only its <c>member</c> subdirectory is moved.</param>
+/// <param name="LogDirectory">etcd's write-ahead log directory. If this directory is outside the data directory, it is moved too.</param>
 internal sealed record MoveAsideStep(string DataDirectory, string LogDirectory) : HostStep
 {
     public override string Action => "Move aside";

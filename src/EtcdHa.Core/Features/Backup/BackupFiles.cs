@@ -39,8 +39,8 @@ internal sealed class BackupFiles(string snapshotPath)
     public bool Exist => File.Exists(snapshotPath) || Directory.Exists(Folder);
 
     /// <summary>
-    /// Returns the paths for a new backup. The name consists of the cluster name, the time and the revision:
-    /// <c>prod-2026-12-23T041731Z-r1234</c>. If that name is taken, a suffix such as <c>-2</c> is added.
+    /// Returns the file paths for a new backup. The backup's name consists of the cluster name, the time and the etcd revision, as in
+    /// <c>prod-2026-12-23T041731Z-r1234</c>. If a backup with that name exists, a suffix such as <c>-2</c> is added.
     /// </summary>
     public static BackupFiles NewIn(string folder, EtcdBackup backup)
     {

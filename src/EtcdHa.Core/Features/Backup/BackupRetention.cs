@@ -39,8 +39,9 @@ internal sealed record BackupRetention(int Last, int Hourly, int Daily, int Week
         bool IsReliable(EtcdBackup backup)
             => known.TryGetValue(backup.Path, out bool found) ? found : known[backup.Path] = backup.IsVerified && isIntact(backup);
 
-        // Picks one backup to keep for each hour, day or week. If a period has several backups, the newest one that still passes an
-        // integrity check is picked. The check matters because the other backups of that period will be deleted.
+        // Picks one backup to keep for each period (hour, day or week). If a period has several backups, this function picks the newest
+        // backup that still passes an integrity check. Without the check, a damaged backup could be kept while the intact backups of that
+        // period are deleted.
         IEnumerable<EtcdBackup> NewestOfEach(int count, Func<DateTime, string> period)
             => backups.GroupBy(b => period(b.Time.UtcDateTime)).Take(count).Select(g => g.Count() == 1 ? g.First()
                 : g.FirstOrDefault(IsReliable) ?? g.FirstOrDefault(b => b.IsVerified) ?? g.First());

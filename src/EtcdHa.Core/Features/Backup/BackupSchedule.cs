@@ -92,11 +92,12 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Reads the backup schedule from the backup timers on the hosts, and adds it to a topology that has no schedule. This is needed
-    /// because older topologies did not record the schedule.
+    /// If the topology has no backup schedule, reads the schedule from the backup timers on the hosts and adds it to the topology. Older
+    /// topologies did not record the schedule, although their hosts may have backup timers.
     /// </summary>
     /// <param name="members">The members whose hosts are queried. A host that does not answer is skipped.</param>
-    /// <returns>The topology with the hosts' schedule. It is unchanged if it already has a schedule, or if no host has one.</returns>
+    /// <returns>The topology with the schedule added. The topology is unchanged if it already has a schedule, or if no host has a
+    /// schedule.</returns>
     public async Task<EtcdTopology> AdoptAsync(EtcdTopology current, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {
         if (current.BackupSchedule is not null)
@@ -114,9 +115,9 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Updates the hosts' backup timers after a membership change, because each host's backup time depends on the member list. Also takes a
-    /// backup if the newest backup is older than the backup interval. A failure on a host is only a warning, because the membership change
-    /// has already succeeded.
+    /// Updates the hosts' backup timers after a membership change, because the time of each host's backup depends on the member list. Also
+    /// takes a backup if the newest backup is older than the backup interval. If this work fails on a host, the method only warns, because
+    /// the membership change has already succeeded.
     /// </summary>
     /// <returns>The topology. If it had no backup schedule, the schedule found on the hosts is added (see
     /// <see cref="AdoptAsync"/>).</returns>
@@ -130,8 +131,8 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
 
-        // Take a backup now if none of the hosts that are still in the cluster has a recent backup. This can happen because only the etcd
-        // leader's host takes backups, and that host may have just been removed from the cluster.
+        // Take a backup now if no remaining host has a recent backup. Only the etcd leader's host takes backups, so the recent backups may
+        // all be on a host that was just removed from the cluster.
         using var queryLimit = new CancellationTokenSource(QueryTime);
         EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, queryLimit.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
@@ -177,8 +178,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         return [.. changed];
     }
 
-    // Runs the backup service now on the given members' hosts. The etcd leader's host goes first and takes the backup. When the service
-    // then runs on the other hosts, it finds that recent backup and takes no second one.
+    // Starts the systemd backup service now on the given members' hosts. The service runs first on the etcd leader's host, where it takes a
+    // backup. On the other hosts, the service then detects that a recent backup exists, and takes no further backup.
     private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdMember> followers = [];
@@ -200,8 +201,9 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // Returns the backup status of one host, including the time of its latest backup. A wrong clock can date a backup in the future. A
-    // backup dated more than an hour in the future counts as the latest only if the host has no other backup.
+    // Returns the backup status of one host, including the time of the host's latest backup. If a clock was wrong, a backup can have a
+    // timestamp in the future. When the latest backup is chosen, a backup that is more than an hour in the future is ignored, unless the
+    // host has no other backup.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing

@@ -26,7 +26,8 @@ internal static class BackupTimerInstaller
     }
 
     /// <summary>
-    /// Writes the backup script and systemd units that are missing or outdated on a host, and starts the backup timer. Takes no backup.
+    /// Installs the backup script and its systemd units on a host, and starts the backup timer. Only missing or outdated files are written.
+    /// This method does not take a backup.
     /// </summary>
     /// <returns>False if the host was already up to date.</returns>
     public static async Task<bool> InstallAsync(

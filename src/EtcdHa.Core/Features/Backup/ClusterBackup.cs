@@ -21,11 +21,11 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 {
     private const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
 
-    /// <summary>Takes a backup. A failure leaves no partial backup behind.</summary>
-    /// <param name="path">An absolute path: either the snapshot file, ending in <c>.db</c>, or a folder in which a name is
-    /// generated.</param>
-    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>: the error of the last member that was
-    /// tried.</exception>
+    /// <summary>Takes a backup of the cluster. A failure leaves no partial backup behind.</summary>
+    /// <param name="path">The absolute path of the snapshot file to write (ending in <c>.db</c>), or of a folder. For a folder, the file
+    /// name is generated.</param>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>: no member provided a usable snapshot. The
+    /// error describes the last attempt.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task<EtcdBackup> TakeAsync(string path, CancellationToken cancellationToken)
     {
@@ -73,8 +73,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // Find the backup that was taken last, so that it is downloaded in addition to the backups with the highest etcd revisions. After a
-        // manual restore, the last backup may hold the current data even though its revision is lower.
+        // Normally, the backups with the highest etcd revisions are downloaded. Also download the most recent backup by time. A manual
+        // restore can lower the cluster's revision, so that backup may hold the current data even though its revision is not the highest.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -94,9 +94,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Do not download a backup if the workstation already has a copy. A copy has the same cluster ID and time as the backup on the
-            // host. Two backups can have the same time, so the etcd revision is compared too. The copy's revision may be higher than the
-            // revision in the host's file name, because the host chooses the file name before it takes the snapshot.
+            // Skip a backup on the host if it has already been downloaded. A local backup counts as the same backup if it has the same
+            // cluster ID and time, and its etcd revision is not lower. The local revision can be higher: the host's revision is read from
+            // the file name, and the host chooses that name before it takes the snapshot.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -209,8 +209,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Orders the members that a snapshot can be taken from: healthy members first, starting with the leader, which has the latest commits.
-    // The other healthy members are also up to date, because each has just answered a linearizable read.
+    // Returns the members from which a snapshot can be taken, in order of preference. Healthy members come first, because they are up to
+    // date: each has just answered a linearizable read. Among the healthy members, the leader comes first, because it has the latest
+    // commits.
     private EtcdQuorumMember[] OrderSources(ClusterView view)
     {
         EtcdQuorumMember[] able =
@@ -257,9 +258,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // Discard the snapshot and try the next member in two cases. First, the snapshot is damaged. Second, its data differs from
-                // the other members' data, and at least three members are healthy, including the next one. Three are needed because only a
-                // majority shows which data is correct.
+                // Discard this member's snapshot and take one from the next member if the snapshot is damaged. Do the same if the
+                // snapshot's data differs from the other members' data, but only if the next member and at least two others are healthy.
+                // With fewer than three healthy members, no majority shows whose data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))

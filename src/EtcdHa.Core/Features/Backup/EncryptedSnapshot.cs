@@ -56,7 +56,8 @@ internal static class EncryptedSnapshot
     }
 
     /// <summary>
-    /// Decrypts a snapshot. A failure leaves no partial file behind. CMS does not detect damage, so the decrypted snapshot is checked.
+    /// Decrypts an etcd snapshot. A failure leaves no partial file behind. The decrypted snapshot is checked for damage, because the
+    /// encryption format (CMS) has no integrity check.
     /// </summary>
     /// <param name="target">The output file, which must not exist.</param>
     /// <param name="keyPath">The private key, in PEM.</param>

@@ -42,8 +42,8 @@ internal static class SafetySnapshot
     }
 
     /// <summary>
-    /// Saves an etcd snapshot in the staging folder before a risky change. If the snapshot fails, throws an error that tells the operator
-    /// about -SkipSnapshot.
+    /// Saves an etcd snapshot in the staging folder before a risky change. If the snapshot cannot be saved, this method throws. The error
+    /// tells the operator that -SkipSnapshot makes the change without a snapshot.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>SafetySnapshotFailed</c>.</exception>
     public static async Task SaveOrRefuseAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)

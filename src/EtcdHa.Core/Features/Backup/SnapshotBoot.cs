@@ -13,14 +13,15 @@ namespace EtcdHa.Core.Features.Backup;
 internal sealed record BootedSnapshot(string Version, EtcdDataHash Hash, long Keys);
 
 /// <summary>
-/// Tests a snapshot on a member's host: starts a temporary etcd from the snapshot, reads and writes a key, and stops that etcd. The running
-/// member is not affected. The temporary etcd uses renamed copies of the member's binaries, and runs at the lowest CPU and I/O priority. It
-/// serves clients on a Unix socket that only root can access, and listens for peers on a free port of 127.0.0.1.
+/// Tests a snapshot on a member's host. The test starts a temporary etcd from the snapshot, reads and writes an etcd key, and stops the
+/// temporary etcd. The member that runs on the host is not affected. The temporary etcd uses renamed copies of the member's binaries, and
+/// runs at the lowest CPU and I/O priority. It serves clients on a Unix socket that only root can access, and listens for peers on a free
+/// port of 127.0.0.1.
 /// </summary>
 internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, EtcdMember member)
 {
-    // The free disk space that is needed to start a temporary etcd from a snapshot, in addition to the space for the snapshot's data. The
-    // etcd binaries and the log use 200 MB of this reserve, and the rest stays free for other processes.
+    // The extra free disk space that a host needs to start a temporary etcd from a snapshot, beyond the space for the snapshot's data. Of
+    // this extra space, 200 MB is for the etcd binaries and etcd's log. The rest stays free for other processes.
     private const long ReserveBytes = 1 << 30;
 
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
@@ -29,10 +30,10 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     private readonly string _folder = PosixShell.Quote("/var/lib/etcdha/boot." + Convert.ToHexString(RandomNumberGenerator.GetBytes(8)));
 
     /// <summary>Uploads a snapshot to the host, and tests it by starting a temporary etcd from it.</summary>
-    /// <param name="hasChecksum">False if the database lacks the trailing checksum that etcd's restore expects.</param>
+    /// <param name="hasChecksum">Whether the snapshot file ends with the checksum that etcd's restore command expects.</param>
     /// <param name="progress">Receives the number of bytes uploaded so far.</param>
-    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>; <c>SnapshotBootFailed</c>: etcd does not start from the snapshot, or no
-    /// etcd is running on the host.</exception>
+    /// <exception cref="EtcdHostException"><c>HostDiskFull</c>: the host has too little free disk space. <c>SnapshotBootFailed</c>: the
+    /// temporary etcd did not start, or the host has no running etcd whose binaries the test could copy.</exception>
     public async Task<BootedSnapshot> RunAsync(
         RemoteFile file, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
     {
@@ -60,10 +61,10 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
     private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotBootFailed, session.HostName, why) { Subject = member };
 
     // Returns the script that prepares a host for starting a temporary etcd from a snapshot. The script creates a temporary directory and
-    // copies the binaries of the running etcd process into it. This happens before the slow snapshot upload, because by the end of the
-    // upload the process ID could belong to another program.
-    // If the workstation disconnects, the host deletes the directory 15 minutes after the last write to it. If the host reboots, a later
-    // run of this script deletes the directory.
+    // copies the binaries of the running etcd process into it. The binaries are copied before the snapshot is uploaded. The upload is slow,
+    // so afterwards etcd's process ID could belong to another program.
+    // If the workstation disconnects, the host deletes the directory once nothing has been written there for 15 minutes. If the host
+    // reboots before that cleanup, a later run of this script deletes the directory.
     private string PrepareScript(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
         needed={{(2 * length) + ReserveBytes}}

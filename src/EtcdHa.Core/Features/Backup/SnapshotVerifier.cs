@@ -19,10 +19,10 @@ internal static class SnapshotVerifier
         return SnapshotReader.Read(file, path, cancellationToken);
     }
 
-    /// <summary>Compares a snapshot's data with each healthy member, at the snapshot's revision.</summary>
-    /// <param name="snapshot">The result of reading the snapshot file.</param>
-    /// <param name="warn">Receives a warning if a minority of the members differs from the snapshot.</param>
-    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>.</exception>
+    /// <summary>Compares a snapshot's data with the data that each healthy member had at the snapshot's revision.</summary>
+    /// <param name="snapshot">The path and metadata of the snapshot file.</param>
+    /// <param name="warn">Receives a warning if some members, but fewer than half, have data that differs from the snapshot.</param>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>: the snapshot file cannot be read.</exception>
     public static async Task<EtcdSnapshot> CompareAsync(
         IEtcdClusterClient health, ClusterView view, EtcdSnapshot snapshot, Action<string> warn, CancellationToken cancellationToken)
     {
@@ -47,9 +47,10 @@ internal static class SnapshotVerifier
             }
         }
 
-        // Ask each member for its data hash at the snapshot's revision. With the hash, the member reports the revision up to which the
-        // hashed history was compacted (-1 if never). Ignore a hash whose compact revision is lower than the snapshot's, because that hash
-        // covers history that the snapshot lacks. A member can return such a hash just after it has compacted to the snapshot's revision.
+        // Ask each member for the hash of its data at the snapshot's revision. A hash covers only the history since a compaction, and the
+        // member also reports the revision of that compaction (-1 if there was none). Ignore the hash if that compaction is older than the
+        // snapshot's last compaction, because the hash then covers history that the snapshot lacks. This case can occur just after a member
+        // has compacted its history up to the snapshot's revision.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
         EtcdDataHash[] hashes =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
@@ -74,9 +75,13 @@ internal static class SnapshotVerifier
         };
     }
 
-    /// <summary>Starts a temporary etcd from a snapshot on a member's host, checks its data, and stops it.</summary>
-    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>, <c>SnapshotAuthEnabled</c>.</exception>
-    /// <exception cref="EtcdHostException">See <see cref="SnapshotBoot.RunAsync"/>.</exception>
+    /// <summary>
+    /// Tests a snapshot by starting a temporary etcd from it on a member's host. Checks the data that the temporary etcd serves, and then
+    /// stops that etcd.
+    /// </summary>
+    /// <exception cref="EtcdStagingException"><c>SnapshotUnreadable</c>: the snapshot file cannot be read. <c>SnapshotAuthEnabled</c>: the
+    /// snapshot was saved with etcd authentication enabled.</exception>
+    /// <exception cref="EtcdHostException">The test failed on the host. See <see cref="SnapshotBoot.RunAsync"/>.</exception>
     /// <exception cref="EtcdSshException">The host cannot be reached.</exception>
     public static async Task<EtcdSnapshotBoot> BootAsync(
         ClusterHosts hosts, EtcdTopology topology, EtcdMember member, EtcdSnapshot snapshot, RunEvents events,

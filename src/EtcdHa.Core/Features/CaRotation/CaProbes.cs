@@ -8,7 +8,8 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// <summary>
 /// Tests which CAs a member trusts during a CA rotation. This class connects to the member's client and peer ports with two temporary
 /// client certificates, one from the old CA and one from the new CA. These certificates are valid for one hour and are never copied to a
-/// host. They have no SANs: if a certificate has SANs, etcd's peer port requires them to include the connection's source address.
+/// host. They have no SANs, because etcd's peer port rejects a certificate with SANs unless one SAN matches the connection's source
+/// address.
 /// </summary>
 /// <param name="targetCaClient">Credentials signed by the CA that remains after the rotation, or null if that CA's key is not in the
 /// staging folder.</param>

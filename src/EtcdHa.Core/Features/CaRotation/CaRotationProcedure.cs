@@ -92,19 +92,20 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected to etcd")
         {
-            // Refuse to start a CA rotation while clients that EtcdHa does not know are connected to etcd, because the rotation could lock
-            // them out. A rollback skips this check: it first makes the members trust both CAs again, so those clients can connect.
+            // Refuse to continue the CA rotation while unknown clients are connected to etcd, because the rotation could lock those clients
+            // out. Skip this check when the rotation is being rolled back. A rollback first makes the members trust both the old and the
+            // new CA, so the unknown clients can connect.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // Copy the old and the new CA certificate to the control plane hosts a second time. The first copy was made at the start of the CA
-        // rotation. A control plane host that was added to the topology later missed that copy, and has only one of the two certificates.
+        // Copy the old and the new CA certificate to the control plane hosts again, although both were copied at the start of the CA
+        // rotation. If a control plane host was added to the topology since then, that host has only one of the two certificates.
         CopyToControlPlane("copy-both-cas", "Copy the old and the new CA certificate to the control plane", state)
             .When(request.Phase == Reissue && state.IsBeforeSigning),
 
-        // Restart the API servers, so that they trust the CA that will sign the members' next certificates. A rollback signs with the old
-        // CA. The API servers still trust the old CA unless it has been removed from them, so a rollback restarts them only in that case.
+        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. When a CA rotation is rolled
+        // back, that CA is the old CA. A rollback therefore needs this restart only if the old CA was already removed from the API servers.
         RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldCaRemoved)),
         new Phase("keep-old-key", "Save a copy of the old CA's private key on the host that has the key, to allow a rollback")
         {
@@ -144,8 +145,8 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy a CA file that contains only {Target} to the control plane", state),
 
-        // If the CA that is being replaced has expired, restart the API servers so that they load the CA that replaces it. After an
-        // interrupted CA rotation, the running API servers may trust only the expired CA.
+        // If the outgoing CA has expired, restart the API servers so that they load the replacement CA. The restart is needed because,
+        // after an interrupted CA rotation, the running API servers may trust only the expired CA.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
         CompareData(),
         DeleteOldKey(),

@@ -125,8 +125,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // Check for etcd clients that EtcdHa does not know, because they would lose access when the CA changes. Skip this check if the
-        // rotation is being rolled back and the members still trust the old CA. Those clients use the old CA, so they keep their access.
+        // Check for etcd clients that are unknown to EtcdHa, because they would lose access to etcd when the CA changes. Skip this check
+        // during a rollback of the CA rotation if the members still trust the old CA. In that case, the unknown clients keep their access,
+        // because their certificates come from the old CA.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
@@ -140,8 +141,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Checks that the members can safely stop trusting the outgoing CA of a CA rotation. All members must use certificates from the
-    /// incoming CA. In addition, EtcdHa must know every etcd client that is connected.
+    /// Checks that the members can safely stop trusting the CA that a CA rotation replaces. All members must already use certificates from
+    /// the replacement CA. In addition, no client that is unknown to EtcdHa may be connected to etcd.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToRemoveCaAsync(RotationState state, CancellationToken cancellationToken)
@@ -189,9 +190,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         cancellationToken);
 
     /// <summary>
-    /// Installs on every member the CA certificates that it must trust at the given stage of the CA rotation. Then restarts each member,
-    /// because etcd reads its CA file only at startup. If an earlier, interrupted command already restarted a member, that member is not
-    /// restarted again.
+    /// Installs the CA certificates that the members must trust at the given stage of the CA rotation. Then restarts each member, because
+    /// etcd reads its CA file only at startup. If an earlier, interrupted command already restarted a member, that member is not restarted
+    /// again.
     /// </summary>
     /// <param name="areCutOff">Whether the members currently reject all clients. If true, all members are restarted at the same
     /// time.</param>
@@ -287,8 +288,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Replaces an expired CA on the hosts, together with all certificates that it signed. This method does not verify the new
-    /// certificates, because they can be verified only after the members have restarted.
+    /// Replaces an expired CA on the hosts, together with all certificates that the expired CA signed. This method does not verify the new
+    /// certificates, because verification is possible only after the members have restarted.
     /// </summary>
     public async Task ReplaceAllAsync(CancellationToken cancellationToken)
     {
@@ -375,8 +376,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                     }
                 }
 
-                // An API server that runs on the member's own host connects to etcd from the member's own address. The loop above ignores
-                // connections from that address, so look for a running API server process instead.
+                // Detect an API server on the member's own host by looking for its process. The loop above cannot detect such an API
+                // server, because that loop ignores etcd client connections that come from the member's own IP address.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -434,8 +435,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    // Returns, by member name, the certificates that the CA rotation must still replace. A certificate must be replaced in two cases.
-    // Either the incoming CA did not sign it, or the running etcd presents a certificate that differs from the certificate file.
+    // Returns the certificates that the CA rotation must still replace, grouped by member name. A certificate must be replaced if it was
+    // not signed by the CA that the cluster is switching to. It must also be replaced if the running etcd presents a certificate that
+    // differs from the certificate file.
     private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;

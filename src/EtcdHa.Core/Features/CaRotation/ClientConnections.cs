@@ -33,8 +33,8 @@ internal static class ClientConnections
     /// not a loopback address.
     /// </summary>
     /// <param name="seen">The address of each connected client, with the name of the member that the client is connected to.</param>
-    /// <param name="known">The addresses of the members, the control plane, the workstation, and the clients that the operator
-    /// listed.</param>
+    /// <param name="known">The expected client addresses: those of the members, the control plane hosts and the workstation, and any
+    /// additional addresses that the operator specified.</param>
     /// <returns>Each unexpected address, with the names of the members that it is connected to.</returns>
     public static IReadOnlyList<(IPAddress Address, IReadOnlyList<string> Members)> Unknown(
         IEnumerable<(string Member, IPAddress Address)> seen, IReadOnlySet<IPAddress> known) =>

@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// The backup copy of the old CA's private key, which a CA rotation makes on the host that stores that key. The key may exist nowhere else,
-/// so the backup copy is kept for as long as the rotation can be rolled back.
+/// Manages the backup copy of the old CA's private key during a CA rotation. The copy is made on the host that stores the CA key. That host
+/// may be the only place where the old key exists, so the copy is kept for as long as the rotation can be rolled back.
 /// </summary>
 internal sealed class OldCaKey(EtcdTopology topology)
 {

@@ -44,8 +44,8 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
     }
 
     /// <summary>
-    /// Restarts each API server that is not running, or whose process is older than the last change of the etcd CA file. Then verifies all
-    /// API servers. An API server that an interrupted command has already restarted is not restarted again.
+    /// Restarts each API server that is not running, or that was started before the etcd CA file last changed. Then verifies all API
+    /// servers. If an earlier, interrupted command already restarted an API server, that API server is not restarted again.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ApiServerAvailabilityAtRisk</c>, and the errors of
     /// <see cref="ApiServerHost.RestartAsync"/>.</exception>

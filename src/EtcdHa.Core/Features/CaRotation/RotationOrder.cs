@@ -9,9 +9,9 @@ internal static class RotationOrder
         [EtcdCaRotationPhase.TrustBoth, EtcdCaRotationPhase.Reissue, EtcdCaRotationPhase.RemoveOldCa];
 
     /// <summary>
-    /// Returns the stages of a CA rotation that have to run. The stages are TrustBoth, Reissue and RemoveOldCa, in that order. If the user
-    /// requests all stages and an earlier rotation was interrupted, the list begins with the stage that was started last. Repeating that
-    /// stage is safe, because each stage skips work that is already done.
+    /// Returns the stages of a CA rotation that have to run. A full rotation has the stages TrustBoth, Reissue and RemoveOldCa, in that
+    /// order. If the user requests a full rotation and an earlier rotation was interrupted, the result begins with the most recently
+    /// started stage. Repeating that stage is safe, because each stage skips work that is already done.
     /// </summary>
     /// <param name="begun">The stage that was started last, or null if no rotation is in progress.</param>
     /// <param name="isRollback">Whether the rotation is being rolled back.</param>

@@ -54,11 +54,13 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     public void Dispose() => _probes.Dispose();
 
-    // Returns whether a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation. The "target CA" is the
-    // new CA, or the old CA in a rollback. The correct behavior depends on the stage that the rotation has completed:
+    // Returns whether a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation. The rotation moves from
+    // a source CA to a target CA. The target CA is the new CA, or the old CA in a rollback. The correct behavior depends on the stage that
+    // the rotation has completed:
     // - TrustBoth: the member must accept certificates from both CAs.
-    // - Reissue: the member must accept the target CA. It may reject the other CA, which it may never have trusted before a rollback.
-    // - RemoveOldCa: the member must accept the target CA and reject the other CA.
+    // - Reissue: the member must accept the target CA. It may reject the source CA, because a rollback can start before the member has ever
+    //   trusted the source CA.
+    // - RemoveOldCa: the member must accept the target CA and reject the source CA.
     private bool IsUnexpected(EtcdCaProbe probe) => phase switch
     {
         EtcdCaRotationPhase.TrustBoth => !probe.IsAccepted,

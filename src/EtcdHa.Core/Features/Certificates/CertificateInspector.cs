@@ -16,8 +16,8 @@ internal sealed class CertificateInspector(ISshConnector connector, CertificateR
     /// Reports a member's certificates from two sources: the files on its host, and TLS handshakes with its etcd ports. If one source is
     /// unreachable, the certificates from the other source are still reported.
     /// </summary>
-    /// <param name="place">A status object that is copied for each reported certificate. It holds the values that are the same for all of
-    /// them, such as the member.</param>
+    /// <param name="place">A template for the status object of each reported certificate. The template holds the values that all these
+    /// certificates share, such as the member.</param>
     /// <param name="host">A function that returns the SSH target of the member's host.</param>
     /// <param name="directFirst">Whether to first try connecting to the etcd ports directly. If false, the ports are reached only through
     /// SSH.</param>

@@ -32,8 +32,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. One member with missing
-    // keys is enough to make this true. In that case, any keys that the folder still has may just be leftovers of an interrupted renewal.
+    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. The value is true even if
+    // the keys of only one member are missing, because the other members' keys may just be leftovers of an interrupted renewal.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
     /// <summary>
@@ -163,8 +163,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Replaces one member's certificates, and does not verify that etcd uses the new ones. This method is for a member that rejects all
-    /// clients until it is restarted. Such a member cannot be verified yet.
+    /// Replaces one member's certificates, without verifying that etcd uses the new certificates. Use this method for a member that rejects
+    /// all clients until it is restarted, because verification is impossible before that restart.
     /// </summary>
     public async Task ReplaceAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
@@ -247,9 +247,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
         => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
-    // Checks whether a certificate in the staging folder is new to the member's host. It is new if it differs from the certificate on the
-    // host and is not older than that certificate. The host can have the more recent certificate if it was renewed from another
-    // workstation.
+    // Checks whether the staging folder has a newer version of a certificate than the member's host. The result is true if the two
+    // certificates differ and the staged certificate is not the older one. The staged certificate can be the older one if someone renewed
+    // the host's certificate from another workstation.
     private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
@@ -358,9 +358,10 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    // Returns the client credentials with which EtcdHa queries a member after a certificate renewal. If the member's healthcheck-client
-    // certificate was just renewed, it is used. A healthcheck-client certificate that was not renewed may have expired. In that case, this
-    // method issues a temporary client certificate if it can.
+    // Returns the client credentials with which EtcdHa queries a member after a certificate renewal. If the renewal included the member's
+    // healthcheck-client certificate, that certificate is used. If not, the existing healthcheck-client certificate may have expired, so
+    // this method tries to issue a temporary client certificate. The existing certificate is used only if no temporary certificate can be
+    // issued.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
@@ -394,8 +395,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
-        // A member with an expired server certificate fails every query. Therefore, expect the member to answer queries after the renewal
-        // only in two cases: its server certificate was renewed, or it already answered before the renewal.
+        // Decide whether the member can be expected to answer queries after the renewal. A member with an expired server certificate cannot
+        // answer any query. An answer is therefore expected only if the server certificate was just renewed, or if the member already
+        // answered queries before the renewal.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);

@@ -7,8 +7,9 @@ namespace EtcdHa.Core.Features.Certificates;
 internal static class MemberCertificates
 {
     /// <summary>
-    /// Returns the status of each certificate file on a member's host, and of each certificate that the member presented in a TLS
-    /// handshake. The status of a file also shows whether the presented certificate differs from that file.
+    /// Returns status objects for a member's certificates. There is one object for each certificate file on the member's host, and one for
+    /// each certificate that the member presented in a TLS handshake. The object for a file also shows whether the member presented a
+    /// different certificate than the file contains.
     /// </summary>
     /// <param name="place">A template for the returned status objects. It holds the values that are the same for all of the member's
     /// certificates.</param>

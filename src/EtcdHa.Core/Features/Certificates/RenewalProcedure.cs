@@ -38,6 +38,7 @@ internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOn
     }
 }
 
+/// <summary>The observed state of the cluster, from which a certificate renewal is planned.</summary>
 /// <param name="Members">The members that have certificates to renew.</param>
 /// <param name="ControlPlane">The control plane hosts whose client certificate is to be renewed.</param>
 /// <param name="LeftOut">The control plane hosts that could not be inspected.</param>

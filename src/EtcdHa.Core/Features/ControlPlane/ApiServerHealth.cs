@@ -11,9 +11,10 @@ internal static class ApiServerHealth
     /// <summary>Checks whether an API server is ready, by requesting its /readyz endpoint.</summary>
     /// <param name="connect">Opens an SSH connection to the API server's host. The API server's certificate is not validated, because the
     /// request is sent from the API server's own host.</param>
-    /// <param name="unauthorized">Called if the API server rejects anonymous requests, in which case its readiness is unknown.</param>
-    /// <returns>The reason why the API server is not ready. Null if it is ready, or if it rejects anonymous requests with HTTP 401. HTTP
-    /// 403 counts as not ready, because an API server that has just started returns 403.</returns>
+    /// <param name="unauthorized">Called if the API server rejects the anonymous request with HTTP 401. The API server's readiness is then
+    /// unknown.</param>
+    /// <returns>The reason why the API server is not ready. Null if the API server is ready or responds with HTTP 401. A response with HTTP
+    /// 403 counts as not ready, because an API server returns 403 just after it has started.</returns>
     public static async Task<string?> ProblemAsync(
         Func<CancellationToken, Task<ISshTransport>> connect, Uri url, CancellationToken cancellationToken, Action? unauthorized = null)
     {

@@ -11,9 +11,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Restarts and verifies the API server of one control plane host. To restart the API server, this class atomically replaces its manifest,
-/// and the kubelet then starts a new pod. The host therefore always has a manifest, even if the workstation crashes. The new pod does not
-/// inherit the old pod's CrashLoopBackOff delay.
+/// Restarts the API server of one control plane host, and verifies that the API server becomes ready. For the restart, this class
+/// atomically replaces the API server's manifest, and the kubelet then starts a new pod. Because the replacement is atomic, the host still
+/// has a manifest if the workstation crashes. The new pod does not inherit the old pod's CrashLoopBackOff delay.
 /// </summary>
 /// <param name="connect">Opens another connection to the host, for the readiness check.</param>
 /// <param name="timeout">How long to wait for the API server to become ready.</param>
@@ -95,10 +95,11 @@ internal sealed class ApiServerHost(
     }
 
     /// <summary>
-    /// Waits until the API server is ready and uses the etcd endpoints of its manifest, as <see cref="InspectAsync"/> last read it.
+    /// Waits until the API server is ready and uses the expected etcd endpoints. The expected endpoints are the ones that
+    /// <see cref="InspectAsync"/> last read from the API server's manifest.
     /// </summary>
-    /// <param name="old">The old API server processes, which must have exited.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerRestartTimeout</c>.</exception>
+    /// <param name="old">The API server processes from before the restart. The method also waits for these processes to exit.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerRestartTimeout</c>: the API server did not become ready in time.</exception>
     public async Task RequireReadyAsync(IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
     {
         if (await WaitAsync(Found.Manifest!.Servers, old, cancellationToken) is { } why)
@@ -135,10 +136,10 @@ internal sealed class ApiServerHost(
     }
 
     /// <summary>
-    /// Waits until the API server is ready and uses the given etcd endpoints. If the kubelet does not start the API server, the kubelet is
-    /// restarted once.
+    /// Waits until the API server is ready and uses the given etcd endpoints. If the kubelet does not start the API server, this method
+    /// restarts the kubelet, at most once.
     /// </summary>
-    /// <param name="old">The old API server processes, which must have exited.</param>
+    /// <param name="old">The API server processes from before the restart. The method also waits for these processes to exit.</param>
     /// <returns>Null if the API server is ready; otherwise the reason why it was not ready at the timeout.</returns>
     public async Task<string?> WaitAsync(
         IReadOnlyList<string> endpoints, IReadOnlyList<ApiServerProcess> old, CancellationToken cancellationToken)
@@ -176,8 +177,9 @@ internal sealed class ApiServerHost(
         return why;
     }
 
-    // Restarts a kubelet that does not start the new API server pod. A kubelet that has never reached an API server does not delete the old
-    // pod, so the new pod waits forever. The restart makes the kubelet forget the old pod and that pod's CrashLoopBackOff delay.
+    // Restarts the kubelet when the new API server pod does not start. This problem occurs if the kubelet has never reached an API server:
+    // such a kubelet does not delete the old pod, so the new pod waits forever. After a restart, the kubelet no longer remembers the old
+    // pod or its CrashLoopBackOff delay.
     private async Task RestartKubeletAsync(CancellationToken cancellationToken)
     {
         log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");

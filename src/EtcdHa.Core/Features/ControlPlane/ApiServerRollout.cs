@@ -28,11 +28,11 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
     /// <summary>
-    /// Restarts the given API servers one at a time, starting with those that are not ready. An API server is restarted even if it is the
-    /// only ready one. If an API server was ready before its restart and is not ready afterwards, the remaining API servers are skipped. If
-    /// an API server was already not ready, its failure does not stop the remaining restarts.
+    /// Restarts the given API servers one at a time, starting with those that are not ready. An API server is restarted even if no other
+    /// API server is ready. If a restart breaks an API server that was ready, the remaining API servers are skipped. If an API server was
+    /// not ready even before its restart, a failed restart is recorded and the method continues.
     /// </summary>
-    /// <param name="restart">Restarts an API server. Throws unless the API server is ready afterwards.</param>
+    /// <param name="restart">A callback that restarts one API server. It throws if the API server is not ready after the restart.</param>
     /// <returns>The restarts that failed.</returns>
     public static async Task<IReadOnlyList<(string Host, EtcdHaException Error)>> RestartAllAsync<T>(
         IReadOnlyList<T> chosen, Func<T, Task> restart, CancellationToken cancellationToken)

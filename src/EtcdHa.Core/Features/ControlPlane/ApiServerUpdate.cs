@@ -77,9 +77,9 @@ internal sealed class ApiServerUpdate(
         StagedClient staged = client.ClientOf(member);
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
-        // Normally, every etcd member must accept the API server's connection. If the API server is only restarted and keeps its etcd
-        // endpoints, one healthy member is enough. The reason is that API servers are restarted after an etcd restore, and a lost member
-        // may still be down at that time.
+        // Normally, every etcd member must accept the API server's connection. If EtcdHa only restarts the API server without changing its
+        // etcd endpoints, one healthy member is enough. This exception exists because API servers are restarted after an etcd restore, when
+        // a failed member may still be down.
         return DescribeUnusableMembers(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
             ? throw Refused(EtcdError.ApiServerEndpointCheckFailed, unserved)
             : staged;

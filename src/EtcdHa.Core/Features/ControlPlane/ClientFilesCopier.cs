@@ -58,9 +58,10 @@ internal static class ClientFilesCopier
         return await FilePlacement.PlaceAsync(session, changes, state, tools, cancellationToken);
     }
 
-    // Throws if the control plane host has a newer etcd client certificate than the staging folder, because the staging folder is then
-    // outdated. EtcdHa's general check for an outdated staging folder inspects only the etcd hosts, not the control plane hosts. This
-    // method does not throw if the staging folder holds the host's certificate for any member.
+    // Throws if the etcd client certificate on the control plane host is newer than the one in the staging folder, because the staging
+    // folder is then outdated. This separate check is needed because EtcdHa's general check for an outdated staging folder inspects only
+    // the etcd hosts. The staging folder holds one such client certificate per member. If the host's certificate is identical to any of
+    // them, this method does not throw.
     private static async Task RefuseOlderAsync(
         HostSession session, EtcdTopology topology, StagedClient client, string directory, CancellationToken cancellationToken)
     {

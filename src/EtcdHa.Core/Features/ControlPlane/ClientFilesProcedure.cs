@@ -9,10 +9,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Copies the etcd CA certificate and an API server client certificate to control plane hosts. Adds each host's result to the Details of
-/// the operation.
+/// Copies the etcd CA certificate and the API server's etcd client certificate to control plane hosts. The result for each host is added to
+/// the Details property of the EtcdOperation that the cmdlet returns.
 /// </summary>
-/// <param name="member">The member whose client certificate is copied.</param>
+/// <param name="member">The member whose apiserver-etcd-client certificate is copied. Each member has its own.</param>
 /// <param name="given">The control plane hosts, or null to use the topology's hosts.</param>
 /// <param name="directory">The absolute path of the certificates directory on the hosts.</param>
 internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember member, IReadOnlyList<EtcdSshTarget>? given, string directory)

@@ -34,10 +34,10 @@ internal sealed class ClientRenewal(
     public bool IsDue(TimeSpan within) => _old is not { State: EtcdCertificateState.Ok } || _old.NotAfter <= clock.GetUtcNow() + within;
 
     /// <summary>Inspects the API server's etcd client certificate files on the control plane host. Changes nothing.</summary>
-    /// <param name="mustBeOurs">Whether to throw if the API server is configured to read its etcd certificates from outside the paths that
-    /// EtcdHa renews.</param>
-    /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>: the API server reads its etcd certificates from other
-    /// paths.</exception>
+    /// <param name="mustBeOurs">Whether to require that the API server reads its etcd certificates from the files that EtcdHa
+    /// renews.</param>
+    /// <exception cref="EtcdHostException"><c>ApiServerCertificatePathMismatch</c>: <paramref name="mustBeOurs"/> is true, and the API
+    /// server reads its etcd certificates from files that EtcdHa does not renew.</exception>
     public async Task ObserveAsync(CancellationToken cancellationToken, bool mustBeOurs = false)
     {
         var files = new HostCertificates(new(clock.GetUtcNow(), TimeSpan.Zero), HostCertificates.TemplateFor(session, topology, null));
@@ -53,15 +53,17 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Copies the API server's etcd client certificate to the control plane host. Then tests the certificate by connecting to every member
-    /// with it.
+    /// Copies the API server's etcd client certificate from the staging folder to the control plane host. Then tests the certificate by
+    /// using it to connect to every member.
     /// </summary>
-    /// <param name="member">The member whose API server client certificate is copied; any member's certificate works. If the staging folder
-    /// does not have the certificate's key, a new certificate is issued instead.</param>
-    /// <param name="replaceCa">Whether to also replace the host's CA certificate if it differs from the cluster's CA.</param>
+    /// <param name="member">Selects the certificate to copy. The staging folder has an API server client certificate for each member, and
+    /// any of them works. If the selected certificate's private key is not in the staging folder, a new certificate is issued
+    /// instead.</param>
+    /// <param name="replaceCa">Whether to also replace the control plane host's etcd CA certificate if it differs from the cluster's
+    /// CA.</param>
     /// <returns>The renewed certificate, and the health check result of every member.</returns>
-    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use another
-    /// etcd cluster.</exception>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the control plane host's etcd CA differs from the cluster's CA, so the
+    /// API server might be using another etcd cluster.</exception>
     public async Task<(EtcdCertificateRenewal Renewed, IReadOnlyList<EtcdEndpointHealth> Answers)> RenewAsync(
         EtcdMember member, CancellationToken cancellationToken, bool replaceCa = false)
     {
@@ -93,15 +95,16 @@ internal sealed class ClientRenewal(
 
     /// <summary>
     /// Copies the API server's etcd client certificate, key and CA file to the control plane host, if they are missing or different there.
-    /// However, the host keeps its certificate and key if that certificate is valid and the staging folder has no private key for a
-    /// replacement.
+    /// Only the CA file is copied if the host's certificate is still valid and the staging folder lacks the private key of
+    /// <paramref name="client"/>.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the host has a different etcd CA, so its API server may use another
-    /// etcd cluster.</exception>
+    /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the control plane host's etcd CA differs from the cluster's CA, so the
+    /// API server might be using another etcd cluster.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        // The control plane host keeps its etcd client certificate if that certificate is valid and the staging folder has no private key
-        // for a replacement. In that case, copy only the CA file. Copying the CA file fails if the host already has a different etcd CA.
+        // Copy only the CA file if two conditions hold: the control plane host already has a valid etcd client certificate, and the staging
+        // folder lacks the private key of the new client certificate. Copying the CA file fails if the host already has a different etcd
+        // CA.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
             session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),

@@ -15,9 +15,9 @@ internal static class ClientSteps
     }
 
     /// <summary>
-    /// Returns the steps that write the API server's etcd client files to a control plane host. The files are owned by root; the private
-    /// key gets mode 0600, and the certificates get 0644. The modes of existing directories are not changed, because kubeadm manages those
-    /// directories.
+    /// Returns the steps that write certificates and a private key to a control plane host. The API server uses these files to connect to
+    /// etcd. The files are owned by root. The private key gets mode 0600, and the certificates get mode 0644. The modes of existing
+    /// directories are not changed, because kubeadm manages those directories.
     /// </summary>
     public static IReadOnlyList<HostStep> Files(string certificatesDirectory, IReadOnlyList<StagedFile> files) =>
     [

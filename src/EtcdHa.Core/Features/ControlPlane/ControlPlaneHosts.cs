@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>A control plane host with an open SSH connection.</summary>
-/// <param name="Member">The etcd member whose client certificate is copied to this host. If the host also runs an etcd member, that member
-/// is used.</param>
+/// <param name="Member">The etcd member whose client certificate is copied to this control plane host. If the control plane host also runs
+/// etcd, this is the member on that same host.</param>
 internal sealed record ControlPlaneHost(ClientRenewal Client, ApiServerHost ApiServer, EtcdMember Member)
 {
     public HostSession Session => ApiServer.Session;

@@ -5,10 +5,10 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Sets the etcd endpoints in kubeadm's ClusterConfiguration to the topology's members. kubeadm generates the API server's manifest from
-/// this configuration when a control plane node joins or is upgraded.
+/// Sets the etcd endpoints in kubeadm's ClusterConfiguration to the client URLs of the topology's members. kubeadm generates the API
+/// server's manifest from this configuration when a control plane node joins or is upgraded.
 /// </summary>
-/// <param name="session">The session to a control plane host. It must allow changes.</param>
+/// <param name="session">The SSH session to a control plane host. The session must not be read-only.</param>
 internal sealed class KubeadmConfigUpdate(EtcdTopology topology, string stagingPath, HostSession session, KubeadmConfigMap found)
 {
     private IReadOnlyList<string> _old = [];

@@ -24,17 +24,23 @@ internal sealed record ImportedCluster(
     EtcdTopology Topology, ImportedCertificates Certificates, IReadOnlyList<string> Warnings,
     IReadOnlyList<(EtcdMember Host, string Path)> CaKeys);
 
-/// <summary>Discovers a running cluster, starting from one of its hosts. The member list comes from etcd. Changes nothing.</summary>
-/// <param name="known">The known hosts and their SSH settings. Discovery starts at the first member's host.</param>
+/// <summary>
+/// Builds a topology from a running cluster. The importer reads etcd's member list on one host, and then inspects the host of each member.
+/// It changes nothing on the hosts.
+/// </summary>
+/// <param name="known">The input topology, with the hosts and SSH settings that the user supplied. The member list is read on the host of
+/// this topology's first member.</param>
 internal sealed partial class ClusterImporter(
     EtcdTopology known, ISshConnector connector, SshTargetResolver targets, IEtcdHealthClient etcd, int throttleLimit)
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
 
-    /// <param name="kubernetesVersion">The Kubernetes version for the topology, or null to derive it from the manifests.</param>
-    /// <param name="events">Receives progress and every host failure.</param>
-    /// <returns>The cluster, or null if a host could not be inspected.</returns>
-    /// <exception cref="EtcdHostException">The first host has no etcd that can be imported.</exception>
+    /// <summary>Inspects the hosts of a running cluster, and builds a topology that describes the cluster.</summary>
+    /// <param name="kubernetesVersion">The Kubernetes version to put in the topology, or null to derive the version from the etcd
+    /// manifests.</param>
+    /// <param name="events">Receives progress messages, and the error of each host that fails.</param>
+    /// <returns>The imported cluster, or null if a host could not be inspected.</returns>
+    /// <exception cref="EtcdHostException">The host at which the import starts has no etcd that can be imported.</exception>
     /// <exception cref="EtcdClusterException"><c>EtcdMemberListFailed</c>, <c>MemberJoinIncomplete</c>.</exception>
     /// <exception cref="EtcdCertificateException"><c>HostClientCertificateNotFound</c>.</exception>
     /// <exception cref="EtcdTopologyException">The cluster has settings that a topology cannot express.</exception>
@@ -160,8 +166,9 @@ internal sealed partial class ClusterImporter(
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    // Finds the member whose host has the CA's private key. If the user passed a topology to the import, its caKeyHost is tried first. Only
-    // one member is returned. Copies of the key on other hosts are later reported as configuration drift.
+    // Finds the member whose host has the CA's private key. If the user passed a topology to the import, the host named in that topology's
+    // caKeyHost field is searched first. The search stops at the first host that has the key. If other hosts also have the key, their
+    // copies are later reported as configuration drift.
     private async Task<string> FindCaKeyHostAsync(
         ClusterHosts hosts, IReadOnlyList<(EtcdMember Host, string Path)> places, CancellationToken cancellationToken)
     {
@@ -178,8 +185,9 @@ internal sealed partial class ClusterImporter(
         return EtcdTopology.NoCaKeyHost;
     }
 
-    // Sets the kubelet options of the imported topology. If all hosts have the same custom KubeletConfiguration fields, those fields are
-    // imported. All other kubelet options are copied from the topology that the user supplied as the starting point of the import.
+    // Sets the kubelet options of the topology that is being imported from a running cluster. If all hosts have the same custom
+    // KubeletConfiguration fields, those fields are taken from the hosts. All other kubelet options are copied from the input topology,
+    // which the user passed to the import.
     private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
     {
         Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]
@@ -204,9 +212,9 @@ internal sealed partial class ClusterImporter(
             hosts, seed, first, (probe, endpoint, access) => probe.ListMembersAsync(known, endpoint, access, cancellationToken),
             cancellationToken);
 
-    // Returns the cluster ID. The ID is read from a member's data directory, because that works even without a quorum. A volume mount can
-    // put the member's data somewhere other than the --data-dir path on the host. If the data is not found at that path, this method asks
-    // etcd for the ID instead.
+    // Returns the cluster ID. This method first tries to read the ID from a member's data directory, because that works even without a
+    // quorum. If the host has no data at etcd's --data-dir path, this method asks etcd for the ID instead. That can happen if a volume
+    // mount maps --data-dir to a different path on the host.
     private async Task<string?> ClusterIdAsync(
         ClusterHosts hosts, EtcdMember seed, ObservedHost first, EtcdTopology topology, EtcdClusterMember entry,
         CancellationToken cancellationToken)
@@ -240,9 +248,9 @@ internal sealed partial class ClusterImporter(
     private static EtcdMember WithSshTarget(EtcdMember member)
         => member with { SshTarget = member.SshTarget ?? new EtcdSshTarget(member.Address, null, null) };
 
-    // Returns the SSH target for one entry of etcd's member list. If the user's input topology lists this member, the SSH target comes from
-    // that topology. If it does not, the host address comes from the member's peer URL, and the other SSH settings are copied from the
-    // first member of the input topology.
+    // Determines how to connect over SSH to a member in etcd's member list. If the topology that the user passed to the import contains
+    // this member, that topology's SSH target for the member is used. For any other member, the host address comes from the member's peer
+    // URL. The remaining SSH settings are then copied from the first member in the user's topology.
     private EtcdMember HostOf(EtcdClusterMember entry)
     {
         string host = MemberUrl.Parse(entry.PeerUrls[0])?.Host ?? entry.PeerUrls[0];
@@ -252,8 +260,8 @@ internal sealed partial class ClusterImporter(
             : new(entry.Name, host) { SshTarget = first with { HostName = host, HostKeyFingerprint = null, HostKeyPolicy = null } };
     }
 
-    // Returns the SSH target to store for a member in the imported topology. Returns null if SSH simply connects to the member's address
-    // with no other settings. That is the default, so it does not need to be stored.
+    // Returns the SSH target to store for a member in the imported topology. Returns null if the target consists only of the member's own
+    // address. Such a target does not need to be stored, because EtcdHa connects to the member's address by default.
     private static EtcdSshTarget? TargetOf(EtcdMember member, EtcdMember host)
         => host.SshTarget == new EtcdSshTarget(member.Address, null, null) ? null : host.SshTarget;
 

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Features.Import;
 internal static class ClusterRecognition
 {
     /// <summary>
-    /// Finds the cluster that an outdated topology describes, and returns that cluster's current ID. Returns null if none of the topology's
-    /// hosts can be shown to belong to that cluster.
+    /// Returns the current ID of the cluster that an outdated topology describes. The ID is taken from the topology's hosts. Returns null
+    /// if there is no evidence that any of these hosts still belongs to that cluster.
     /// </summary>
     /// <param name="stale">The outdated topology.</param>
     /// <param name="ca">The CA certificate in the staging folder, or null.</param>

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Import;
 /// Starts from an outdated topology and discovers the cluster's current members and settings. The discovery changes nothing. It also works
 /// if the cluster has no quorum or some hosts are unreachable.
 /// </summary>
-/// <param name="given">The stale topology.</param>
+/// <param name="given">The outdated topology.</param>
 /// <param name="importer">Reads the member list from etcd.</param>
 internal sealed class ClusterRefresher(
     EtcdTopology given, string stagingPath, ClusterImporter importer, ISshConnector connector, SshTargetResolver targets,
@@ -36,9 +36,9 @@ internal sealed class ClusterRefresher(
             ImportedStaging.RequireEmptyOrImported(stagingPath);
         }
 
-        // Use the staging folder's CA and cluster ID only if the folder belongs to the cluster that is being refreshed. Another cluster may
-        // have taken over one of the topology's addresses. That cluster's CA and cluster ID could make the refresh import the wrong
-        // cluster.
+        // Use the staging folder's CA and cluster ID only if the folder belongs to the cluster whose topology is being refreshed. The
+        // folder could belong to another cluster that now runs on one of the topology's addresses. With that folder's CA and cluster ID,
+        // EtcdHa could import the other cluster by mistake.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
         string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
@@ -95,8 +95,8 @@ internal sealed class ClusterRefresher(
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
 
     // Returns the name of the member whose host stores the CA's private key. The parameter "decided" names the member that is expected to
-    // store the key, and is normally returned unchanged. If that member's host has the CA certificate but not the key, the result is
-    // another member whose host has the key. If no host has the key in that case, the result is "none".
+    // store the key. That name is returned unless the member's host has the CA certificate but lacks the key. If the host lacks the key,
+    // the method returns the name of another member whose host has the key, or "none" if no host has the key.
     private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
         => members.Any(m => m.Member.Name == decided && m.Host is { Ca: not null, Decisions.HasCaKey: false })
             ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
@@ -174,8 +174,8 @@ internal sealed class ClusterRefresher(
             return configured;
         }
 
-        // etcd's member list has no name for a member that has never started. Take the missing name from the topology's member at the same
-        // address. A member that still has no name is left out of the refreshed topology.
+        // A member that has never started has an empty name in etcd's member list. Look up its name in the topology, by its address. If the
+        // topology has no member at that address, the unnamed member is left out of the refreshed topology.
         EtcdClusterMember[] named =
         [
             .. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" }),
@@ -203,8 +203,8 @@ internal sealed class ClusterRefresher(
     }
 
     // Builds the cluster's member list from the configuration files on the hosts. The main source is the initial-cluster argument in
-    // kubeadmcfg.yaml, because EtcdHa keeps that argument up to date on every host. From a host's etcd manifest, only the host's own member
-    // is read, because the manifest's list of other members may be outdated.
+    // kubeadmcfg.yaml, because EtcdHa keeps that argument up to date on every host. A host's etcd manifest supplies only the name and peer
+    // URL of the member on that host, because the manifest's list of other members may be outdated.
     private List<EtcdClusterMember> ConfiguredMembers(SurveyedHost[] witnesses)
     {
         string stale = given.InitialCluster();
@@ -224,9 +224,9 @@ internal sealed class ClusterRefresher(
         static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
     }
 
-    // Guesses the SSH settings for the host of a member that etcd's member list reports. If the topology has a member at the same address,
-    // that member is returned. If the address is new, the SSH settings are copied from the topology's member with the same name. If the
-    // name is also new, the SSH settings are copied from the topology's first member.
+    // Guesses the SSH settings for an entry of etcd's member list, and returns a member with those settings. If the topology has a member
+    // with the entry's address, that member is returned. If not, the SSH settings are copied from the topology's member with the entry's
+    // name. If neither the address nor the name is in the topology, the SSH settings are copied from the topology's first member.
     private EtcdMember GuessHost(EtcdClusterMember entry)
     {
         string host = UrlOf(entry).Host;

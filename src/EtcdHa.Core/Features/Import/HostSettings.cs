@@ -12,11 +12,11 @@ namespace EtcdHa.Core.Features.Import;
 /// </summary>
 internal static class HostSettings
 {
-    /// <summary>Returns a copy of the topology that has the etcd settings found on the hosts.</summary>
+    /// <summary>Returns a copy of the topology, updated with the etcd settings that were found on the hosts.</summary>
     /// <param name="topology">The topology to update. It must already have the cluster's current members and initial-cluster-token.</param>
     /// <param name="hosts">The hosts that were inspected, by member name.</param>
-    /// <param name="warnings">Receives a warning for each host whose etcd manifest has settings that cannot be stored in a
-    /// topology.</param>
+    /// <param name="warnings">The list that warnings are added to. A host gets a warning if a topology cannot represent the settings in the
+    /// host's etcd manifest.</param>
     public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, List<string> warnings)
     {
         Dictionary<string, EtcdTopology> views = [];
@@ -195,9 +195,9 @@ internal static class HostSettings
             : [.. sans.Except(shared)]));
     }
 
-    // Returns the extra SANs of one certificate on a host, ordered as in the host's kubeadmcfg.yaml. A certificate may still contain the
-    // member's former IP address. To leave out such an address, an IP SAN is returned only if kubeadmcfg.yaml or the topology also lists
-    // it.
+    // Returns the extra SANs of one certificate on a host, in the order in which the host's kubeadmcfg.yaml lists them. An IP address in
+    // the certificate is returned only if kubeadmcfg.yaml or the topology also lists that address. This rule filters out a member's former
+    // IP address, which the certificate may still contain.
     private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
     {
         string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);

@@ -14,7 +14,8 @@ namespace EtcdHa.Core.Features.Import;
 /// <param name="Via">The topology member whose address and SSH settings were used to connect to the host.</param>
 /// <param name="Files">The host's etcd manifest and settings, which are read even if the member is stopped. The manifest is empty if the
 /// host has none.</param>
-/// <param name="Certificates">The certificates on the host, keyed by kubeadm's file name without extension.</param>
+/// <param name="Certificates">The certificates on the host. The dictionary key is kubeadm's file name for the certificate without the
+/// extension, such as <c>etcd/server</c>.</param>
 internal sealed record SurveyedHost(EtcdMember Via, ObservedHost Files, IReadOnlyDictionary<string, string> Certificates)
 {
     /// <summary>The cluster ID that is stored in the host's etcd data directory; null if the host has no etcd data.</summary>

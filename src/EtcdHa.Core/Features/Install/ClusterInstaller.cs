@@ -198,8 +198,8 @@ internal sealed class ClusterInstaller
         await DataComparison.CheckStartedAsync(_context.Etcd, view, topology.Members, _context.Events.Warning, cancellationToken);
     }
 
-    // Checks the files that were installed on a host, and waits until an etcd process is running on that host. The wait keeps the health
-    // checks from starting too early. Early health checks would fail and would also slow down etcd's startup.
+    // Checks the files that were installed on a host, and waits until an etcd process is running on that host. Without this wait, the
+    // health checks that follow would start before etcd does. Those checks would fail and would also slow down etcd's startup.
     private async Task<IReadOnlyList<CheckedFile>> ObserveFinalStateAsync(
         HostSession session, MemberTarget target, CancellationToken cancellationToken)
     {
@@ -225,8 +225,9 @@ internal sealed class ClusterInstaller
             _context.Events.Warning(warning);
         }
 
-        // To explain why a member is unhealthy, EtcdHa quotes crashes from etcd's log. Normally, quote only the crashes since this
-        // installation started. With -WhatIf, quote older crashes too, because the installation has not changed anything.
+        // To explain why a member is unhealthy, EtcdHa quotes crash messages from etcd's log. Normally, only crashes that happened after
+        // this installation started are quoted. With -WhatIf, the installation has changed nothing, so older crashes are still relevant and
+        // are quoted too.
         TimeSpan? maxAge = mayChange ? _context.Clock.GetElapsedTime(_observedAt) : null;
         var reasons = new UnhealthyReasons(_context.Hosts);
         return (rows, rows.All(IsEnough) ? "" : await reasons.OfAsync(topology, rows, cancellationToken, maxAge));

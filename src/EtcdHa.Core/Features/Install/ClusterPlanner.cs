@@ -65,9 +65,9 @@ internal sealed class ClusterPlanner(ClusterContext context)
             EtcdMember member = facts.Member;
             if (view is not null)
             {
-                // Predict whether this member can restart safely. If the member is healthy, assume that all other members that the plan
-                // changes are healthy too. The assumption holds because the plan changes unhealthy members first, and waits for them to
-                // recover before it restarts a healthy member.
+                // Predict whether this member can restart safely. For a healthy member, assume that all other members that the plan changes
+                // are healthy too. They will be healthy by the time of this restart, because the plan changes unhealthy members first and
+                // waits for them to recover.
                 ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
@@ -98,8 +98,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
     }
 
     /// <summary>
-    /// Checks that a saved plan still matches the staging folder. Throws if the folder has changed since the plan was saved, so that the
-    /// plan's changes to the folder are no longer the right ones. Does not connect to any host.
+    /// Checks that a saved plan still matches the staging folder. Throws if the folder now needs different changes than the plan lists.
+    /// Does not connect to any host.
     /// </summary>
     /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>: the plan no longer matches the staging folder.</exception>
     public static void RequireCurrentOnWorkstation(EtcdPlan plan, DateTimeOffset now)
@@ -111,9 +111,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
     /// <summary>Returns the planning inputs of a saved plan, so that the plan can be computed again.</summary>
     public static PlanRequest RequestOf(EtcdPlan plan)
     {
-        // A saved plan must be recomputed from its original inputs, so use the cluster ID that is stored in the plan. The staging folder
-        // can have a different cluster ID: an interrupted installation may have written the new cluster's ID there after the plan was
-        // saved.
+        // A saved plan must be recomputed from its original inputs, so use the cluster ID that is stored in the plan. Do not use the
+        // cluster ID in the staging folder, because an interrupted installation may have written that ID after the plan was saved.
         EtcdTopology topology = StagedTopology.Resolve(plan.Topology, plan.StagingPath);
         if (topology.InitialClusterToken == plan.Topology.InitialClusterToken)
         {

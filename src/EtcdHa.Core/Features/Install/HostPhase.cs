@@ -18,8 +18,8 @@ internal abstract class HostPhase
     public abstract string ProgressText { get; }
 
     /// <summary>
-    /// Whether this part of a member's installation starts etcd. A part that starts etcd waits until all hosts have finished the earlier
-    /// parts, because a majority of a new cluster's members must start together.
+    /// Whether this installation step starts etcd on the member's host. Such a step waits until the preceding steps have finished on all
+    /// hosts, because a majority of a new cluster's members must start together.
     /// </summary>
     public virtual bool StartsEtcd => false;
 

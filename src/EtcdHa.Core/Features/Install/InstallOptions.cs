@@ -10,8 +10,8 @@ internal sealed record InstallOptions
     public bool ChecksHosts { get; init; }
 
     /// <summary>
-    /// Whether -WhatIf was specified. If so, the installation also skips two actions that it normally performs even when its plan is empty.
-    /// It does not clean up after an interrupted command, and it does not reset etcd's CrashLoopBackOff delay.
+    /// Whether -WhatIf was specified. Normally, an installation cleans up after an interrupted command and resets etcd's CrashLoopBackOff
+    /// delay, even if its plan has no steps. If this property is true, the installation skips both actions.
     /// </summary>
     public bool IsDryRun { get; init; }
 

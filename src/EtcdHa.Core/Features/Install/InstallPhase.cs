@@ -44,18 +44,18 @@ internal static class InstallPhase
     ];
 
     /// <summary>Returns the plan entries for writing the etcd manifest on the hosts of the given members.</summary>
-    /// <param name="effect">What the new manifest does to etcd, such as <c>start etcd</c>.</param>
+    /// <param name="effect">The text that the plan shows as the effect of the new manifest, such as <c>start etcd</c>.</param>
     public static EtcdPhaseChange[] ManifestChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members, string effect)
         => Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}");
 
     /// <summary>
-    /// Returns a plan step that runs the checks of Test-EtcdHost. The checks write temporary files and listen on etcd's ports. As a plan
-    /// step, they run only after the hosts are locked, and never under -WhatIf.
+    /// Returns a plan step that runs the checks of Test-EtcdHost. The checks write temporary files and listen on etcd's ports. Making them
+    /// a plan step ensures that they run only after the hosts are locked, and never with -WhatIf.
     /// </summary>
-    /// <param name="anyData">Whether to accept etcd data of any member or cluster on the hosts, because the operation replaces that
-    /// data.</param>
-    /// <param name="known">The state of the hosts when the plan was created. Pass null if the operation changes the hosts before the
-    /// installation.</param>
+    /// <param name="anyData">Whether the checks accept existing etcd data from any member or cluster. Pass true if the calling operation
+    /// replaces the data.</param>
+    /// <param name="known">The state of the hosts when the plan was created. Pass null if the calling operation changes the hosts before it
+    /// installs etcd, because that state is then out of date.</param>
     public static Phase Preflight(ClusterContext context, PlanRequest request, bool anyData, IReadOnlyList<MemberFacts>? known = null)
         => new("preflight", $"Run the checks of Test-EtcdHost on {string.Join(", ", request.Members)}")
         {

@@ -107,7 +107,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
     }
 
     // Inspects the hosts. This method is called twice: before and after the user confirms the plan. For a new cluster, the first call
-    // generates an initial-cluster-token. The second call reuses the topology of the confirmed plan, so that the token does not change.
+    // generates an initial-cluster-token and stores it in the plan's topology. The second call reuses that topology, so that no second
+    // token is generated.
     protected override async Task<ClusterInstaller> ObserveAsync(CancellationToken cancellationToken)
     {
         _keys ??= StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
@@ -135,8 +136,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         return ValueTask.CompletedTask;
     }
 
-    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them. If a
-    // file changes after the user has confirmed, the PlanDrift class still detects the change.
+    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them. The
+    // omission is safe: the PlanDrift class uses the detailed plan to detect files that change after the user has confirmed.
     private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch

@@ -8,9 +8,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Reissues certificates in the staging folder for members that are about to be reinstalled. New certificates are needed if the existing
-/// ones name an old address, or if their private keys are lost. Keys can be lost because they exist only on the member's host after a
-/// cluster import, a refresh of the staging folder, or Remove-EtcdStaging.
+/// Reissues certificates in the staging folder for members that are about to be reinstalled. A member needs new certificates if its
+/// existing certificates contain an old IP address, or if their private keys are lost. After a cluster import, a refresh of the staging
+/// folder, or Remove-EtcdStaging, the private keys exist only on the member's host. Losing that host then also loses the keys.
 /// </summary>
 internal static class MemberCertificatesPhase
 {

@@ -14,8 +14,8 @@ internal static class MemberFilesCopier
     /// </summary>
     /// <param name="replaceCa">Whether to replace the host's etcd CA certificate if it differs from the CA certificate being
     /// copied.</param>
-    /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>: the host has a different CA, which may be the only CA that a running
-    /// member trusts.</exception>
+    /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>: the host has a different CA certificate. Replacing that certificate is
+    /// unsafe, because a running member may trust only that CA.</exception>
     public static async Task<EtcdMemberFiles> CopyAsync(
         HostSession session, MemberTarget target, IReadOnlyList<HostStep> steps, bool replaceCa, StepTools tools,
         CancellationToken cancellationToken)
@@ -38,8 +38,8 @@ internal static class MemberFilesCopier
     }
 
     /// <summary>Returns the file changes that <see cref="CopyAsync"/> would make on the host, without making them.</summary>
-    /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>, or <c>HostCaNotStaged</c> if the host has a CA but the staging folder has
-    /// none yet.</exception>
+    /// <exception cref="EtcdHostException"><c>HostCaMismatch</c>: the host and the staging folder have different CA certificates.
+    /// <c>HostCaNotStaged</c>: the host has a CA certificate, but the staging folder has none yet.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<HostStep> steps, HostState state)
     {
         string ca = CaPath(target);

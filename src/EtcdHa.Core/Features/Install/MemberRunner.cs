@@ -49,10 +49,10 @@ internal sealed class MemberRunner(
     }
 
     /// <summary>
-    /// Executes the plan for the members that need a restart of a running etcd or kubelet. These members are changed one at a time.
+    /// Executes the plan on the hosts where it restarts a running etcd or kubelet. These hosts are changed one at a time.
     /// </summary>
-    /// <exception cref="HostsFailedException">A host failed earlier in the plan. No member is restarted, because the member on the failed
-    /// host may be down.</exception>
+    /// <exception cref="HostsFailedException">An earlier part of the plan failed on some host. The member on that host may be down, so no
+    /// other member is restarted.</exception>
     public Task RollAsync(CancellationToken cancellationToken)
     {
         if (failures.Count > 0)
@@ -118,8 +118,8 @@ internal sealed class MemberRunner(
         await Task.WhenAll(begun);
     }
 
-    // Runs one group of installation steps on one host, such as the steps that configure the kubelet. The steps may restart a running etcd
-    // only if isAlone is true, which means that no other member is being changed at the same time.
+    // Runs one group of installation steps on one host, such as the steps that configure the kubelet. Pass isAlone = true if no other
+    // member is being changed at the same time. Only then may the steps restart a running etcd.
     private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.PlanPhase)];
@@ -129,8 +129,9 @@ internal sealed class MemberRunner(
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
-        // All of these plan steps succeeded, so mark as done any step that is not marked yet. A step stays unmarked if the host's response
-        // was lost: the retry of that step finds nothing left to change, and so does not mark it.
+        // The call above succeeded, so all of these plan steps are complete. Mark any unmarked step as done. A step can be unmarked if the
+        // host made the change but its response was lost. The step was then retried, found nothing to change, and was therefore never
+        // marked.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
         {
             recorder.Done(step, step.After.Sha256);

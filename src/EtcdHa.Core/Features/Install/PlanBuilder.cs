@@ -20,9 +20,9 @@ internal sealed class PlanBuilder(
                 .Select(c => Step(host, c.Phase, c.Change)).ToArray()),
         ];
 
-        // Order the plan's steps. Hosts on which no running etcd is restarted or stopped are changed first, in parallel. This lets the
-        // members of a new cluster start together, which they need to form a majority. Hosts on which a running etcd is restarted or
-        // stopped are changed afterwards, one at a time.
+        // Order the plan's steps in two groups of hosts. The first group has the hosts where the plan does not restart or stop a running
+        // etcd. These hosts are changed in parallel, because the members of a new cluster must start together to form a majority. The
+        // second group has the remaining hosts, which are changed one at a time.
         EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Phase)];
         IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];

@@ -8,8 +8,9 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Reads and writes a plan as JSON. The output is deterministic, with a fixed field order and LF line endings. It contains the topology as
-/// YAML text, members as names, and no secrets. Reading is strict: an unknown or missing field is an error.
+/// Reads and writes a plan as JSON. The JSON is deterministic, with a fixed field order and LF line endings. The topology is embedded as
+/// YAML text, and members are referred to by name. The JSON contains no secrets. When a plan is read, an unknown or missing field causes an
+/// error.
 /// </summary>
 internal static class PlanDocument
 {

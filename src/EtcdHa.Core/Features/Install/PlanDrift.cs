@@ -3,16 +3,16 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Compares a saved plan with a newly computed plan for the same topology and settings. The comparison covers every value that can be
-/// recomputed, so that it also detects manual edits to the plan file.
+/// Compares a saved plan with a newly computed plan for the same topology and settings. Every value in the saved plan is compared if it can
+/// be computed again. The comparison therefore also detects manual edits to the plan file.
 /// </summary>
 internal static class PlanDrift
 {
     private const int MaxListed = 5;
 
     /// <summary>
-    /// Throws if a saved plan is outdated. For each file, directory and systemd unit, the plan records the state before and after its
-    /// change. The plan is outdated if the current state matches neither.
+    /// Throws if a saved plan is outdated. For each file, directory and systemd unit, the plan records two states: before and after the
+    /// planned change. The plan is outdated if the current state matches neither of the two recorded states.
     /// </summary>
     /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>. The message names the host, the file or unit, the recorded state and the
     /// current state.</exception>
@@ -28,8 +28,8 @@ internal static class PlanDrift
     }
 
     /// <summary>
-    /// Searches <paramref name="steps"/> for the plan step that changes the same file, directory or systemd unit of the same member as
-    /// <paramref name="step"/>. Returns null if there is no such step.
+    /// Searches <paramref name="steps"/> for the plan step that matches <paramref name="step"/>. Two steps match if they belong to the same
+    /// member and change the same file, directory or systemd unit. Returns null if no step matches.
     /// </summary>
     public static EtcdPlanStep? FindMatchingStep(EtcdPlanStep step, IEnumerable<EtcdPlanStep> steps)
         => steps.FirstOrDefault(s =>
@@ -96,21 +96,22 @@ internal static class PlanDrift
         }
     }
 
-    // Checks whether a step writes a certificate or key that is generated only when the plan is executed. The plan cannot contain the hash
-    // of such a file, because its content is random. The plan has a hash for every other file.
+    // Checks whether a plan step writes a certificate or key that will be generated when the plan is executed. Such a file has random
+    // content, so it is the only kind of file whose hash the plan cannot contain.
     private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
-    // Compares a newly computed step with the same step in the saved plan. Returns true if the kind of change or the reason for the change
-    // differs. Steps that restart a systemd unit or generate a certificate always yield false, because their reason normally changes when
-    // an interrupted plan is resumed.
+    // Compares a newly computed plan step with the same step in the saved plan. Returns true if the two steps make a different kind of
+    // change, or give a different reason for the change. Always returns false for a step that restarts a systemd unit or generates a
+    // certificate. The reason that such a step gives is normally different when an interrupted plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
         => step.RestartsUnit is null && !IsGeneratedInRun(planned)
             && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
-    // Compares a newly computed step that restarts etcd with the same step in the saved plan. Returns true if their descriptions of the
-    // effect on the quorum differ. Digits in the descriptions are ignored, so that a changed member count alone is not a difference.
+    // Compares a newly computed plan step with the same step in the saved plan. Returns true if the step restarts etcd, and the two plans
+    // describe the restart's effect on the quorum differently. Digits in the descriptions are ignored, so that a different number of
+    // members does not count as a different effect.
     private static bool HasDifferentEffect(EtcdPlanStep step, EtcdPlanStep planned)
     {
         static string Words(EtcdPlanStep step) => string.Concat(step.QuorumEffect.Where(c => !char.IsAsciiDigit(c)));

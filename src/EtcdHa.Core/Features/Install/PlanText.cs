@@ -5,9 +5,9 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Formats a plan for review. The text has the cluster's settings, one block for the workstation, one block per host, and the summary. Each
-/// step has a prefix (<c>+</c> create, <c>~</c> update, <c>&gt;</c> move aside, <c>!</c> restart), its reason, its diff, and its effect on
-/// quorum.
+/// Formats a plan as text for the user to review. The text shows the cluster's settings, the steps on the workstation, the steps on each
+/// host, and a summary. Each step starts with a sign: <c>+</c> for create, <c>~</c> for update, <c>&gt;</c> for move aside, or <c>!</c> for
+/// restart. The text also shows each step's reason, file diff and effect on the quorum.
 /// </summary>
 internal static class PlanText
 {

@@ -7,9 +7,9 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// The part of a plan that concerns the staging folder. It lists the files that already exist, and the steps that will create the missing
-/// files. Nothing is written until those steps run. They create the files with the same code as the standalone cmdlets, such as
-/// New-EtcdCertificateSet.
+/// The part of a plan that concerns the staging folder. This record lists the files that already exist in the folder, and the steps that
+/// will create the missing files. Nothing is written until those steps run. The steps use the same code as the cmdlets that create these
+/// files individually, such as New-EtcdCertificateSet.
 /// </summary>
 internal sealed record StagedPlan(
     IReadOnlyList<WorkstationStep> Steps, IReadOnlyDictionary<string, StagedMemberPlan> Members, IReadOnlyList<string> Warnings)

@@ -35,8 +35,9 @@ internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMe
             session, target with { Settings = new() { StaleData = StaleData } }, expected, Generator, tools, cancellationToken);
         if (pod.Status == EtcdChange.Unchanged)
         {
-            // Reset the kubelet's CrashLoopBackOff delay for etcd, even though the manifest is unchanged. An earlier cmdlet in the pipeline
-            // may have repaired the file that made etcd crash, in which case etcd can start right away.
+            // Reset the kubelet's CrashLoopBackOff delay for etcd, even though the manifest is unchanged. etcd may have been crashing
+            // because of another file, and an earlier cmdlet in the pipeline may have just repaired that file. The reset lets etcd start
+            // right away.
             await CrashBackOff.TryClearAsync(session, Topology, target.Member, tools.Log, cancellationToken);
         }
 

@@ -28,8 +28,8 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
 
     public sealed override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
     {
-        // Context.Guard checks that the hosts belong to this cluster, and may add the cluster ID to its copy of the topology. Use that copy
-        // if it exists. It does not exist in the first call of this method, because the hosts have not been checked yet.
+        // Prefer the copy of the topology that Context.Guard holds. Context.Guard checks that the hosts belong to this cluster, and may add
+        // the cluster ID to its copy. On the first call of this method, the hosts have not been checked yet, so there is no copy.
         Topology = Context.Guard?.Topology ?? Topology;
         Failure[] leftOut = [.. members.Select(TryCheck).OfType<Failure>()];
         EtcdMember[] ready = [.. members.Except(leftOut.Select(failure => failure.Member!))];

@@ -2,9 +2,11 @@ using EtcdHa.Core.Engine;
 
 namespace EtcdHa.Core.Features.Maintenance;
 
-/// <summary>Clears all alarms of a running cluster, because any remaining alarm blocks writes on every member.</summary>
-/// <param name="keepRevisions">The number of revisions to keep when a full database is compacted, or null to skip compaction and
-/// defragmentation.</param>
+/// <summary>
+/// Clears the etcd alarms of a running cluster. All alarms are cleared, because a single active alarm blocks writes on every member.
+/// </summary>
+/// <param name="keepRevisions">The number of revisions to keep when compacting a database that has reached its quota. Null skips compaction
+/// and defragmentation.</param>
 internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRevisions) : Procedure<IReadOnlyList<EtcdAlarm>>(context)
 {
     public override bool WritesStagingFolder => false;
@@ -29,8 +31,8 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
                 IsPointOfNoReturn = true,
             }.When(freesSpace),
 
-            // If the CORRUPT alarm is active, skip the up-front safety checks for defragmentation. They would run before this command has
-            // cleared the alarm, so the quorum guard would see the alarm and refuse the whole command.
+            // If etcd's CORRUPT alarm is active, drop the preconditions of the defragmentation step. Preconditions are checked before any
+            // step runs, so the alarm would not be cleared yet. The quorum guard would see the alarm and refuse the whole command.
             state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
             Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
         ]);

@@ -33,11 +33,12 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     }
 
     /// <summary>
-    /// Disarms the given alarms, which must all be of one type, after verifying that their cause is gone. The caller must already have
-    /// locked the hosts.
+    /// Verifies that the cause of the given etcd alarms is resolved, and then disarms the alarms. All the alarms must have the same type.
+    /// The caller must already have locked the hosts.
     /// </summary>
-    /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>, <c>DataComparisonFailed</c>, <c>DatabaseQuotaExceeded</c>,
-    /// <c>DatabaseSizeUnknown</c>: the alarm was not disarmed. <c>AlarmDisarmFailed</c>, <c>ClusterNotWritable</c>.</exception>
+    /// <exception cref="EtcdClusterException">These errors are thrown before any alarm is disarmed: <c>DataInconsistent</c>,
+    /// <c>DataComparisonFailed</c>, <c>DatabaseQuotaExceeded</c>, <c>DatabaseSizeUnknown</c>. These errors are thrown after the attempt to
+    /// disarm the alarms: <c>AlarmDisarmFailed</c>, <c>ClusterNotWritable</c>.</exception>
     public async Task ClearAsync(IReadOnlyList<EtcdAlarm> alarms, CancellationToken cancellationToken)
     {
         ClusterView view = await quorumGuard.ObserveAsync(context.Topology.Members, cancellationToken);

@@ -47,7 +47,8 @@ internal static class ClusterMeasurement
     }
 
     /// <summary>
-    /// Converts one member's metrics into measurements. The limits come from etcd's FAQ (for disks) and from the alerts in etcd's
+    /// Converts one member's Prometheus metrics into measurements. A measurement contains a metric's value and, where one exists, the
+    /// recommended limit for that value. The disk limits come from etcd's FAQ. The other limits come from the alert rules in etcd's
     /// monitoring mixin.
     /// </summary>
     /// <param name="names">The member names, by member ID.</param>

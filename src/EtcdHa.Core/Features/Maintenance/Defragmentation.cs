@@ -18,7 +18,7 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
     private double _bytesPerSecond = double.PositiveInfinity;
 
     /// <summary>Returns the current size and quota of a member's database.</summary>
-    /// <param name="view">A cluster view that includes the member's host.</param>
+    /// <param name="view">The observed state of the cluster. It must include the inspection results of the member's host.</param>
     /// <exception cref="EtcdClusterException"><c>DatabaseSizeUnknown</c>: the member does not report its database size.</exception>
     public static EtcdDefragmentation Of(ClusterView view, EtcdMember member)
     {
@@ -128,9 +128,9 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
-    // Repeats a scheduled backup that was aborted so that a member could be defragmented. The leader's host takes the new backup. This
-    // method also starts the backup service on the defragmented member's host, because the aborted backup left that service in systemd's
-    // failed state.
+    // Takes a new backup after EtcdHa has aborted a scheduled backup in order to defragment a member. The new backup is taken on the
+    // leader's host. This method also starts the backup service on the defragmented member's host, to clear the failed state in which the
+    // aborted backup left that systemd service.
     private async Task RetryBackupAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;

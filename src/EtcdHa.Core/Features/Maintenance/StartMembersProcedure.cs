@@ -49,8 +49,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             await MemberStop.WaitUntilHealthyAsync(
                 QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
 
-        // Check that the members that were just started have the same data as the other members. This is needed only if the cluster had no
-        // quorum before they started. With a quorum, the quorum guard has already compared the data.
+        // Check that the newly started members have the same data as the other members. The check is needed only if the cluster had no
+        // quorum before these members started. If the cluster had a quorum, the quorum guard has already compared the data.
         if (!hadQuorum)
         {
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);

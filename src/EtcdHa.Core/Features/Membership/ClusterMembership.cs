@@ -65,9 +65,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
 
     /// <summary>
-    /// Checks that the member's host does not have a different etcd CA than the cluster. Call this method instead of
-    /// <see cref="RequireInstallableAsync"/> if the host still has old etcd data that will be moved aside.
-    /// <see cref="RequireInstallableAsync"/> creates an installation plan, which is not possible while the old data is in place.
+    /// Checks that the member's host has either the cluster's etcd CA or no etcd CA. Use this method when the host still has old etcd data
+    /// that will be moved aside later. In that situation, the full check (<see cref="RequireInstallableAsync"/>) cannot be used, because it
+    /// cannot plan an installation while the old data is in place.
     /// </summary>
     public Task RequireSameCaAsync(CancellationToken cancellationToken)
         => InstallPhase.RequireSameCaAsync(context, _request, cancellationToken);
@@ -78,8 +78,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         context, isCleared ? _request with { Settings = install with { StaleData = EtcdStaleData.MoveAside } } : _request, anyData: false);
 
     /// <summary>
-    /// Checks that a member can move to a new IP address. The address must belong to the member's current host. Reports each other host
-    /// that cannot reach the address.
+    /// Checks that a member's IP address can be changed. The new address must belong to the host that the member already runs on. The
+    /// method reports an error for each other member's host that cannot reach the new address.
     /// </summary>
     /// <param name="id">The member's ID in etcd's member list.</param>
     /// <exception cref="EtcdHostException"><c>MemberIdentityConflict</c>, <c>MemberStopped</c>.</exception>
@@ -198,8 +198,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     };
 
     /// <summary>
-    /// Clears the CORRUPT alarm after verifying that the remaining members have the same data. No member can be added while the alarm is
-    /// active.
+    /// Verifies that the cluster's current members have the same data, and then clears etcd's CORRUPT alarm. The alarm must be cleared
+    /// because no member can be added while it is active.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>, <c>DataComparisonFailed</c>, <c>AlarmDisarmFailed</c>.</exception>
     public async Task ClearCorruptAsync(CancellationToken cancellationToken)
@@ -217,11 +217,14 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// Stops etcd on the host of a former member by removing the static pod manifest. After etcd has exited, moves the etcd data directory
     /// aside.
     /// </summary>
-    /// <param name="isForGood">Whether to also move aside the certificates and the kubelet's drop-in and configuration.</param>
+    /// <param name="isForGood">Whether the host is leaving the cluster permanently. If so, the certificates, the kubelet's systemd drop-in
+    /// and the kubelet's configuration file are also moved aside.</param>
     /// <returns>The files that were moved. If the host is unreachable or now belongs to another cluster, the method warns and returns
     /// null.</returns>
-    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: nothing on the host was changed.</exception>
-    /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member; <c>EtcdStopTimeout</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: etcd's member list could not be read, so nothing on the host
+    /// was changed.</exception>
+    /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member. <c>EtcdStopTimeout</c>: etcd did not
+    /// stop in time.</exception>
     public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isForGood, CancellationToken cancellationToken)
     {
         KubeletOptions options = KubeletOptions.Of(Topology, Member);

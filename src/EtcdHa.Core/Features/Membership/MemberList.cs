@@ -29,12 +29,12 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     }
 
     /// <summary>
-    /// Reads etcd's member list in preparation for a change to one member. Throws unless every other member is a voting member and has the
-    /// address that the topology specifies.
+    /// Reads etcd's member list before one member is changed. Throws if any other member is a learner, or does not have the address that
+    /// the topology specifies.
     /// </summary>
     /// <param name="before">The member's definition before the change.</param>
-    /// <param name="after">The member's definition after the change. etcd's member list may already match this definition if an earlier
-    /// attempt was interrupted.</param>
+    /// <param name="after">The member's definition after the change. If an earlier attempt at the change was interrupted, etcd's member
+    /// list may already match this definition.</param>
     /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>, <c>MemberListMismatch</c>.</exception>
     public static async Task<MemberList> ReadAsync(
         ClusterContext context, EtcdMember before, EtcdMember after, CancellationToken cancellationToken)

@@ -39,8 +39,8 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
     public string? Address { get; init; }
 
     /// <summary>
-    /// The SSH target of the host that runs the member after the repair. If null, the member keeps its previous SSH settings, except that a
-    /// new <see cref="Address"/> becomes the SSH host name.
+    /// The SSH target of the host that runs the member after the repair. If null, the member keeps its previous SSH settings. In that case,
+    /// if <see cref="Address"/> gives the member a new address, EtcdHa connects to that address.
     /// </summary>
     public EtcdSshTarget? SshTarget { get; init; }
 

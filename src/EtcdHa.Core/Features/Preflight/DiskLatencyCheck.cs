@@ -5,10 +5,10 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Measures the write latency of the data directory's disk: the 99th percentile of up to 100 writes of 2300 bytes with fdatasync. The write
-/// size comes from the fio test in the etcd documentation, which says "the 99th percentile of fdatasync durations should be less than
-/// 10ms". A single slow write may be an outlier. The check therefore reports an error only if one write in ten takes longer than etcd's
-/// heartbeat interval of 100 ms.
+/// Measures the write latency of the disk that holds etcd's data directory. The check times up to 100 writes of 2300 bytes, each with
+/// fdatasync, and computes the 99th percentile. The write size comes from the fio test in the etcd documentation. That documentation
+/// recommends a 99th percentile below 10 ms. Because a single slow write may be an outlier, the check reports an error only if at least 10%
+/// of the writes take longer than etcd's heartbeat interval (100 ms).
 /// </summary>
 internal static class DiskLatencyCheck
 {
@@ -20,12 +20,12 @@ internal static class DiskLatencyCheck
 
     /// <summary>
     /// Returns the script that measures disk write latency. The script runs for about 1.5 seconds. It preallocates its test file, as etcd
-    /// does for its write-ahead log. It takes the write times from dd's output, so they do not include the time to start a process. On
+    /// does for its write-ahead log. It reads the duration of each write from dd's output, so that the time to start dd is not counted. On
     /// BusyBox, the script syncs with fsync instead of fdatasync.
     /// </summary>
-    /// <param name="isVerdictEnough">Whether the caller needs only a pass or fail result. If so, the script first runs a quicker test that
-    /// times batches of ten writes. The disk passes if every batch takes less than 10 ms, because each single write is then also below the
-    /// limit of 10 ms.</param>
+    /// <param name="isVerdictEnough">Whether the caller needs only a pass or fail result. If true, the script first runs a quicker test
+    /// that times batches of ten writes. If every batch takes less than 10 ms, the disk passes, because no single write can have exceeded
+    /// the 10 ms limit.</param>
     public static string Script(EtcdTopology topology, bool isVerdictEnough) => PreflightFunctions.Nearest + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id

@@ -5,18 +5,19 @@ namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
 /// Runs all preflight checks on all hosts of a cluster, including connection tests between the hosts. Each host runs three scripts. The
-/// first inspects the host and starts a temporary listener on etcd's ports if they are unused. The second tests the connections, the images
-/// and the disk. The third stops the listener.
+/// first script inspects the host, and starts a temporary listener on etcd's ports if those ports are free. The second script tests the
+/// connections to the other hosts, the container images and the disk. The third script stops the listener.
 /// </summary>
 internal static class HostPreflight
 {
     /// <summary>Runs the preflight checks on the given hosts.</summary>
     /// <param name="topology">The topology, with the initial-cluster-token from the staging folder.</param>
     /// <param name="hosts">The hosts to check, one per member. Connections are tested between these hosts.</param>
-    /// <param name="cancellationToken">Cancels the checks. Listeners and temporary files are removed even after cancellation.</param>
-    /// <returns>The results in host order, most severe first for each host. A host that cannot be reached or inspected gets a result with
-    /// the reason, and the other hosts are still checked. The installation can proceed if no result is an
-    /// <see cref="EtcdCheckSeverity.Error"/>.</returns>
+    /// <param name="cancellationToken">Cancels the checks. The temporary port listeners and files that the checks create are removed even
+    /// after cancellation.</param>
+    /// <returns>The check results, grouped by host. For each host, the most severe result comes first. If a host cannot be reached or
+    /// inspected, its result gives the reason, and the other hosts are still checked. The installation can proceed if no result has the
+    /// severity <see cref="EtcdCheckSeverity.Error"/>.</returns>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is unknown, so the etcd image cannot be determined.</exception>
     public static async Task<IReadOnlyList<EtcdHostCheck>> RunAsync(
         EtcdTopology topology, IReadOnlyList<PreflightHost> hosts, PreflightOptions options, TimeProvider clock, Action<string> progress,

@@ -90,8 +90,8 @@ internal sealed class HostPreflightRun(PreflightHost host, PreflightSubject subj
     }
 
     /// <summary>
-    /// Stops the temporary process that listens on etcd's ports for the connection tests, even if earlier checks failed. If the SSH
-    /// connection is lost, that process exits by itself after a timeout.
+    /// Stops the temporary process that the preflight checks started on the host to test connections to etcd's ports. The process is
+    /// stopped even if a check has failed. If the SSH connection is lost, the process exits by itself after a timeout.
     /// </summary>
     /// <param name="isHurried">Whether Ctrl+C was pressed. If so, the method does not wait for an unresponsive host.</param>
     public async Task StopListenerAsync(bool isHurried)

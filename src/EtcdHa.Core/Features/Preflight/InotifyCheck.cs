@@ -6,8 +6,8 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks the inotify limits. If root reaches a limit, the kubelet exits with "Failed to start cAdvisor: inotify_init: too many open files"
-/// or "inotify_add_watch …: no space left on device".
+/// Checks that the host's inotify limits are high enough for the kubelet, which runs as root. If the root user reaches one of these limits,
+/// the kubelet exits with "Failed to start cAdvisor: inotify_init: too many open files" or "inotify_add_watch …: no space left on device".
 /// </summary>
 internal sealed class InotifyCheck : IHostCheck
 {

@@ -7,9 +7,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Listens on a member's unused client and peer ports, so that the other hosts can test real connections. The listener is
-/// systemd-socket-activate, which is on every systemd host. It accepts a connection, runs <c>true</c> and disconnects. It exits when it is
-/// stopped, or after <see cref="MaxLifetime"/> at the latest.
+/// Listens on a member's client and peer ports while etcd does not use them, so that the other hosts can test whether they can connect. The
+/// listener is the program systemd-socket-activate, which every host with systemd has. For each connection, the listener runs the command
+/// <c>true</c> and disconnects. If EtcdHa does not stop the listener, it exits by itself after <see cref="MaxLifetime"/>.
 /// </summary>
 internal static class TemporaryListener
 {

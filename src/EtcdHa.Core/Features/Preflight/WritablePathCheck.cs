@@ -6,9 +6,10 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks that root can write to the installation paths, and that the SSH user can write to their home directory. The check really creates
-/// and removes a temporary directory and file, because mount options, file attributes or security modules can block writes that the file
-/// mode allows. The check writes nothing to the manifest folder, because the kubelet would run any file in that folder.
+/// Checks that root can write to the directories that the installation uses, and that the SSH user can write to their home directory. The
+/// check creates and removes a temporary directory and file. Reading the file mode would not be enough, because mount options, file
+/// attributes or security modules can also block writes. The check writes nothing to the static pod manifest folder, because the kubelet
+/// would try to run any file in that folder.
 /// </summary>
 internal sealed class WritablePathCheck : IHostCheck
 {

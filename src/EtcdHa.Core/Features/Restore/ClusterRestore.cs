@@ -33,11 +33,11 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     private EtcdQuorum? _verified;
 
     /// <summary>
-    /// Opens the restore's source (a snapshot or a surviving member), inspects the hosts, and returns the state from which the restore is
-    /// planned.
+    /// Collects the information that is needed to plan a restore. Opens the data to restore (a snapshot or a surviving member), and
+    /// inspects the hosts.
     /// </summary>
-    /// <exception cref="EtcdClusterException"><c>ClusterNameMismatch</c>, <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c>,
-    /// <c>RestoreWithoutQuorum</c>.</exception>
+    /// <exception cref="EtcdClusterException">The restore is not possible. The error ID is <c>ClusterNameMismatch</c>,
+    /// <c>SnapshotRejected</c>, <c>RestoreHostUnreachable</c> or <c>RestoreWithoutQuorum</c>.</exception>
     public async Task<RestoreState> ObserveAsync(CancellationToken cancellationToken)
     {
         RestoreSource source = _source ??= OpenSource(cancellationToken);
@@ -208,8 +208,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     /// <summary>
-    /// Finishes a restore: deletes the temporary files on the hosts, takes the first scheduled backup, and outputs the result of the
-    /// restore.
+    /// Finishes a restore. Deletes the temporary files on the hosts, takes a backup if the cluster has a backup schedule, and outputs the
+    /// result of the restore.
     /// </summary>
     /// <remarks>
     /// If an interrupted restore is resumed after clients have already written to the restored cluster, the cluster's data no longer equals
@@ -230,9 +230,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
         long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).LatestRevision;
 
-        // Take the restored cluster's first scheduled backup. This must happen after the cluster's revision has been read above. That
-        // revision is used to detect whether clients have written to etcd since the restore. A backup also writes an etcd key, so an
-        // earlier backup would be mistaken for a client write.
+        // Take the restored cluster's first scheduled backup. The code above reads the etcd revision to detect whether clients have written
+        // to etcd since the restore. The backup must come after that read, because the backup script writes an etcd key, and this write
+        // would be mistaken for a client's write.
         if (restored.BackupSchedule is not null)
         {
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
@@ -392,9 +392,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     }
 
     // Returns two etcd revisions: the newest revision known before the restore, and the higher revision at which the restored cluster
-    // starts. If an interrupted restore saved both revisions on the hosts, the saved values are returned. If none were saved, the first
-    // call computes them from the members' old data and caches them. The first call must therefore happen before the restore moves the old
-    // data aside.
+    // starts. If an interrupted restore saved both revisions on the hosts, this method returns the saved values. If no revisions were
+    // saved, this method computes them from the members' old data and caches them. Call this method at least once before the restore moves
+    // the old data aside.
     private async Task<RestoreRevisions> RevisionsAsync(RestoreState state, CancellationToken cancellationToken)
     {
         return _revisions ??= state.Members.Select(state.MarkOf).OfType<RestoreRecord>().FirstOrDefault()?.Revisions

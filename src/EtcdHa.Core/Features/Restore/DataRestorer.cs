@@ -52,9 +52,9 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         ShortTime, cancellationToken);
 
     /// <summary>
-    /// Deletes the files that an interrupted restore left on the host, unless they came from the snapshot that is being restored now
-    /// (<paramref name="file"/>). The snapshot can change between attempts if the cluster is restored from a surviving member's database,
-    /// because that database may have changed since the interruption.
+    /// Deletes the files that an interrupted restore left on the host, if that restore used a different snapshot than the current one
+    /// (<paramref name="file"/>). The snapshots can differ when a surviving member's database serves as the snapshot, because that database
+    /// may have changed since the interruption.
     /// </summary>
     public Task DeleteStaleFilesAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
         "delete stale files of an interrupted restore",

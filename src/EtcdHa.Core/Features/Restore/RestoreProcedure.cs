@@ -7,9 +7,10 @@ using EtcdHa.Core.Host.DataDirectory;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>
-/// Rebuilds a cluster that has lost its quorum, from a snapshot or from the data of one member. First, the restored data is written to
-/// every host, beside the host's old data. Only then are the old members stopped and their data replaced. The restored cluster has a new
-/// initial-cluster-token, so no old member can join it. <see cref="ClusterRestore"/> implements the individual actions.
+/// Rebuilds a cluster that has lost its quorum. The data comes from a snapshot or from one surviving member. First, the restored data is
+/// written to every host, next to the host's old data. Then the old members are stopped, and the restored data replaces their old data. The
+/// restored cluster has a new initial-cluster-token, so no old member can join it. <see cref="ClusterRestore"/> implements the individual
+/// steps of the restore.
 /// </summary>
 internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest request) : Procedure<RestoreState>(context)
 {

@@ -1,6 +1,9 @@
 namespace EtcdHa.Core.Features.Restore;
 
-/// <summary>The operator's options for a restore. <see cref="Survivor"/> is ignored if <see cref="SnapshotPath"/> is set.</summary>
+/// <summary>
+/// The operator's options for restoring a cluster. The data comes from the snapshot file in <see cref="SnapshotPath"/>. If that path is not
+/// set, the data comes from the surviving member named in <see cref="Survivor"/>.
+/// </summary>
 /// <param name="ClusterName">The cluster name that the operator typed to confirm the restore.</param>
 internal sealed record RestoreRequest(string ClusterName)
 {
@@ -20,8 +23,8 @@ internal sealed record RestoreRequest(string ClusterName)
     public bool MayBeForeign { get; init; }
 
     /// <summary>
-    /// Whether to restore even if the topology's etcd version is too old to support --bump-revision. That option raises the etcd revision
-    /// during a restore, so that clients never see the revision decrease.
+    /// Whether to restore the cluster even if the topology's etcd version is too old to support the restore option --bump-revision. That
+    /// option raises the etcd revision of the restored data. Without the option, clients can see the revision decrease.
     /// </summary>
     public bool MayKeepRevision { get; init; }
 }

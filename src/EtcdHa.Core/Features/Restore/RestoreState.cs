@@ -13,8 +13,8 @@ internal sealed record RestoreHost(DataDirectoryState Data, RestoreRecord? Mark,
 }
 
 /// <summary>The progress of a restore, as determined by inspecting the members' hosts.</summary>
-/// <param name="Desired">The topology of the restored cluster, which has a new initial-cluster-token and a new cluster ID. A resumed
-/// restore reuses the token and the ID of the interrupted attempt.</param>
+/// <param name="Desired">The topology of the restored cluster. It has a new initial-cluster-token and a new cluster ID. If an interrupted
+/// restore is resumed, the token and the ID from the interrupted attempt are reused.</param>
 /// <param name="Hosts">The hosts that can be reached, by member name.</param>
 internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, IReadOnlyDictionary<string, RestoreHost> Hosts)
 {
@@ -27,9 +27,9 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
     public EtcdMember[] Missing => [.. Desired.Members.Except(Members)];
 
     /// <summary>
-    /// The members whose data still has to be restored. A restore can copy its data from a surviving member. Until that survivor has itself
-    /// been restored, its data can still change, so earlier copies may be outdated. During that time, this list contains all reachable
-    /// members, even those that were already restored.
+    /// The members whose data still has to be restored. A special rule applies if the data comes from a surviving member instead of a
+    /// snapshot. The surviving member's data can change until that member has itself been restored, so the copies on other members may be
+    /// outdated. Until then, this list contains all reachable members, even those that were already restored.
     /// </summary>
     public EtcdMember[] Pending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
         ? Members

@@ -69,8 +69,9 @@ internal sealed class ClusterReporter(ClusterContext context)
         return [.. request.Topology.Members.Select(m => seen[m.Name])];
     }
 
-    // Creates the plan that the report shows as pending changes, or returns the reason why no plan could be created. If the staging folder
-    // has no certificates, no plan is created, because the plan would wrongly list every file on the hosts as changed.
+    // Creates a plan, so that the cluster report can list the changes that the hosts still need. If no plan can be created, returns the
+    // reason instead. No plan is created if the staging folder has no certificates, because the plan would wrongly list every file on the
+    // hosts as changed.
     private async Task<(EtcdPlan? Plan, string? Problem)> CompareAsync(
         PlanRequest request, IReadOnlyList<ReportedHost> seen, CancellationToken cancellationToken)
     {

@@ -34,8 +34,9 @@ internal static class ClusterStatus
         string[] pending = [.. quorum.Members.Where(m => m.IsLearner || m.Name == m.Id).Select(m => m.Name)];
         (long Size, long Quota)? fullest = Fullest(quorum.Topology, health);
         (ulong? newest, ulong? last) = (health.Max(h => h.RaftIndex), health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex));
-        // Report a lag of zero if the index of the last applied Raft entry is higher than the newest Raft index. This can happen while
-        // clients write, because etcd's status reads the applied index a moment after the Raft index.
+        // The lag is the number of Raft entries that the slowest member has not applied yet. Report zero if the lag would be negative. A
+        // negative lag is possible while clients write, because etcd reads its applied index a moment later than its Raft index when it
+        // answers a status request.
         ulong? lag = last > newest ? 0 : newest - last;
         DateTimeOffset? end = health.Select(h => h.CertificateNotAfter).Append(certificateNotAfter).Min();
         string[] problems =

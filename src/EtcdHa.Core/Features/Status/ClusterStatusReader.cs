@@ -13,8 +13,9 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Queries the status of a cluster. A slow or failing cluster does not affect the queries of other clusters.</summary>
 /// <param name="connector">Connects to hosts. The connections are closed when the query ends.</param>
 /// <param name="throughSsh">True to reach the members' ports through SSH.</param>
-/// <param name="backups">The known backups. The status reports the cluster's newest verified backup among them.</param>
-/// <param name="time">The timeout for one cluster.</param>
+/// <param name="backups">The known backups. The returned status includes the newest of these backups that belongs to the cluster and has
+/// been verified.</param>
+/// <param name="time">The timeout for querying one cluster.</param>
 internal sealed class ClusterStatusReader(
     ISshConnector connector, bool throughSsh, SshTargetResolver targets, IReadOnlyList<EtcdBackup> backups, TimeSpan time,
     TimeProvider clock)
@@ -44,9 +45,9 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    // Returns the cluster's quorum status, extended with a problem entry for each dangerous etcd setting. A setting is dangerous if it
-    // causes harm at the member's next start, as --force-new-cluster does. The settings are read from the member's manifest, or from the
-    // command line of the running etcd if the member's host was not inspected.
+    // Returns the cluster's quorum status, and adds each dangerous etcd setting to the status's list of problems. A setting is dangerous if
+    // it would cause harm at the member's next start; an example is --force-new-cluster. The settings are read from each member's manifest.
+    // If a member's host was not inspected, they are read from the command line of the running etcd instead.
     private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
     {
         Problems =
@@ -96,8 +97,8 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
-        // Wait until the members have answered or timed out. Then give the two optional checks (certificate expiry and --force-new-cluster)
-        // a little more time: 10% of the timeout for the whole status query. A longer wait would delay the status, because these checks
+        // Wait until the members have answered or timed out. Then allow 10% of the status query's timeout for two optional checks to
+        // finish: the check of certificate expiry and the check for --force-new-cluster. Keep this extra time short, because these checks
         // hang if a host is down or a firewall drops traffic to the peer port.
         await Task.WhenAny(observing);
         queryLimit.CancelAfter(time * 0.1);

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Features.Status;
 
 /// <summary>
 /// Inspects a member's host for the cluster report, without changing anything. The inspection covers the operating system, the kubelet, the
-/// container runtime, the etcd image, the certificates, and the files that the kubeadm HA etcd guide lists.
+/// container runtime, the etcd image and the certificates. It also covers the files that the kubeadm HA etcd guide installs on each host.
 /// </summary>
 internal static class HostInspector
 {
@@ -27,8 +27,9 @@ internal static class HostInspector
         HostAnswer answer = await session.QueryAsync(
             [files, kubelet, new HostQuery("") { Steps = pod }, ReportQuery.Query, HostEtcd.ManifestQuery], cancellationToken);
 
-        // Copy the --initial-cluster* flags from the host's manifest into the desired manifest. These flags keep the values that they had
-        // at the member's first start, so the report must not show them as configuration drift.
+        // Copy the --initial-cluster* flags from the host's manifest into the desired manifest before comparing the two manifests. These
+        // flags intentionally keep their values from the member's first start. Without the copy, the cluster report would show them as
+        // configuration drift.
         string kept = BootstrapFlags.Keep(target.Topology, desired, answer.Of(HostEtcd.ManifestQuery));
         pod = MemberSteps.StaticPod(target.Topology, target.Member, kept);
         return new ReportedHost(
@@ -45,8 +46,9 @@ internal static class HostInspector
     // appear, because EtcdHa requires no particular owner or mode for them.
     private static bool IsOfMember(StepChange change) => change.Step is FileStep or DirectoryStep { Enforce: true };
 
-    // Returns the cluster report's rows for the kubelet's drop-in and configuration file. These files can be checked only if the host has a
-    // supported kubelet version. If it does not, this method returns one row that marks the kubelet's systemd unit as invalid.
+    // Returns the rows of the cluster report that describe the kubelet's drop-in and configuration file. If the host has no supported
+    // kubelet version, these files cannot be checked. The method then returns a single row, which marks the kubelet's systemd unit as
+    // invalid.
     private static IEnumerable<ReportFile> KubeletFiles(EtcdMember member, HostQuery<KubeletDecision> kubelet, HostAnswer answer)
     {
         try

@@ -44,8 +44,9 @@ internal static class StatusReport
             .ThenBy(Endpoint, StringComparer.Ordinal),
     ];
 
-    // Returns the Nagios exit code. A failed member is WARNING, and a lost quorum or a full database is CRITICAL, as in etcd's own alert
-    // rules (contrib/mixin). If no cluster was checked, the result is UNKNOWN, so that a broken monitoring job does not report OK.
+    // Returns the Nagios exit code for the state of the clusters. The code is WARNING if a member has failed, and CRITICAL if the quorum is
+    // lost or a database is full. These severities follow etcd's own alert rules (contrib/mixin in the etcd repository). If no cluster was
+    // checked, the code is UNKNOWN, so that a broken monitoring job does not report OK.
     private static int ExitCode(EtcdClusterStatus[] clusters)
         => clusters.Any(s => s.State == EtcdClusterState.NoQuorum || s.Alarms.Count > 0) ? 2
             : clusters.Length == 0 || clusters.Any(s => s.State == EtcdClusterState.Unknown) ? 3

@@ -8,8 +8,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Uninstall;
 
 /// <summary>
-/// Uninstalls a member from its host, even if the member is only partly installed. The etcd manifest is removed first, and the member's
-/// other files are removed after etcd has exited. Removed files are renamed, not deleted.
+/// Uninstalls a member from its host, even if the member is only partly installed. This class first moves the etcd manifest away, which
+/// stops etcd. After etcd has exited, it renames the member's other files. No file is deleted.
 /// </summary>
 internal static class MemberRemover
 {
@@ -80,8 +80,8 @@ internal static class MemberRemover
         return Results(answer);
     }
 
-    // Returns the script that moves a member's remaining files aside after etcd has stopped. The script ignores signals, so that it cannot
-    // be interrupted after it has removed the kubelet's drop-in but before it has restarted the kubelet.
+    // Returns the script that renames a member's kubelet files, certificates and data directory after etcd has stopped. The script ignores
+    // signals, because an interruption could leave the kubelet running with the settings of a drop-in that has already been removed.
     private static string RemainingFilesScript(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}

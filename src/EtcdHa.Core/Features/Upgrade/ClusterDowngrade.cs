@@ -6,9 +6,9 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>
-/// Controls the downgrade feature of etcd 3.6 and later. While it is enabled, the cluster runs at the previous minor version and each
-/// member converts its data, so that the members can be downgraded one at a time. etcd ends the downgrade automatically after the last
-/// member.
+/// Turns the downgrade mode of etcd 3.6 and later on and off. In downgrade mode, etcd lowers its cluster version to the previous etcd minor
+/// version, and each member converts its data to the older format. The members can then be downgraded one at a time. etcd turns downgrade
+/// mode off automatically after the last member has been downgraded.
 /// </summary>
 internal static class ClusterDowngrade
 {

@@ -83,9 +83,9 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
     /// <summary>
-    /// An unhealthy member that may simply still be starting after an interrupted upgrade; null if there is none. The member's kubelet must
-    /// be running. In addition, the member's manifest must specify either the oldest etcd version that runs in the cluster, or the etcd
-    /// version that the upgrade installs next.
+    /// An unhealthy member that may just need more time to start after an interrupted upgrade; null if there is none. A member qualifies if
+    /// its kubelet is running and its manifest specifies an expected etcd version. Two versions are expected: the oldest version that is
+    /// running in the cluster, and the version that the upgrade installs next.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
@@ -106,17 +106,17 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         .Select(g => $"{string.Join(", ", g.Select(m => m.Member))}: {g.Key}"));
 
     /// <summary>
-    /// Checks whether changing to the desired etcd version starts or continues a downgrade. Rolling back an unfinished downgrade does not
-    /// count as a downgrade.
+    /// Checks whether installing the desired etcd version would start a downgrade or continue an unfinished downgrade. The result is false
+    /// if the desired version rolls back an unfinished downgrade.
     /// </summary>
     /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade.</param>
     public bool IsDowngradeDirection(bool wasBegun)
         => DowngradesData || VersionOf(desired) < _oldest || (IsDowngrade(view, wasBegun) && VersionOf(desired) <= All(view).Max());
 
     /// <summary>Checks whether an etcd downgrade is in progress.</summary>
-    /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade. This record is needed because etcd does not always
-    /// report a downgrade. etcd never reports a downgrade between patch releases. etcd also stops reporting a downgrade between minor
-    /// versions as soon as a downgraded member becomes the leader.</param>
+    /// <param name="wasBegun">Whether EtcdHa has recorded the start of a downgrade. EtcdHa needs its own record because etcd fails to
+    /// report a downgrade in two cases. First, etcd never reports a downgrade between patch releases. Second, during a downgrade between
+    /// minor versions, etcd stops reporting the downgrade as soon as a downgraded member becomes the leader.</param>
     private static bool IsDowngrade(ClusterView view, bool wasBegun)
         => DowngradeMinor(view) is not null || (wasBegun && All(view).Distinct().Count() > 1);
 
@@ -180,9 +180,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
     public IEnumerable<EtcdUpgradeCheck> Evaluate()
     {
-        // Find the unhealthy members whose manifest specifies an unexpected etcd version: neither the oldest running version nor the
-        // version to install next. An interrupted upgrade can leave such a manifest behind. These members cause only a warning, because
-        // this upgrade replaces their manifests. Any other unhealthy member causes an error.
+        // Find the unhealthy members whose manifest specifies an unexpected etcd version. Two versions are expected: the oldest version
+        // that is running in the cluster, and the version that this upgrade installs next. An interrupted upgrade can leave a manifest with
+        // some other version behind. Such members cause only a warning, because this upgrade replaces their manifests. Any other unhealthy
+        // member causes an error.
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)

@@ -26,10 +26,10 @@ internal static partial class UpgradePath
         return WithTag(shaped, etcd is null ? EtcdImage.TagOf(shaped with { ImageTag = null }) : TagLike(now, etcd));
     }
 
-    /// <summary>Splits an upgrade into stages, and returns one topology for each stage.</summary>
-    /// <param name="desired">The desired topology, from <see cref="Desired"/>.</param>
-    /// <param name="running">The etcd versions that the members run.</param>
-    /// <returns>At least one topology. The last one is the final state.</returns>
+    /// <summary>Splits an etcd upgrade into stages that run one after another, and returns the target topology of each stage.</summary>
+    /// <param name="desired">The topology that the cluster should have after the upgrade, from <see cref="Desired"/>.</param>
+    /// <param name="running">The etcd versions that the members currently run.</param>
+    /// <returns>At least one topology. The last topology describes the cluster after the whole upgrade.</returns>
     public static IReadOnlyList<EtcdTopology> Hops(EtcdTopology now, EtcdTopology desired, params IReadOnlyList<Version> running)
     {
         string last = EtcdImage.TagOf(desired);
@@ -39,15 +39,16 @@ internal static partial class UpgradePath
         }
 
         // Build the list of upgrade stages. The topology's Kubernetes version determines the format of the etcd manifest, and is normally
-        // changed in the last stage. If an etcd version on the upgrade path needs the new manifest format, the Kubernetes version is
-        // changed in an extra stage before that etcd version is installed. The extra stage restarts the members. The extra stage is omitted
-        // if a member already runs that etcd version, as in a resumed upgrade or a rollback.
+        // changed in the last stage. However, an intermediate etcd version may already need the new manifest format. In that case, an extra
+        // stage changes the Kubernetes version and restarts the members before the intermediate etcd version is installed. The extra stage
+        // is omitted if a member already runs the intermediate etcd version, as in a resumed upgrade or a rollback.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
         {
-            // Choose the image tag for the next etcd minor version on the upgrade path. If a member already runs a newer patch release of
-            // that minor version than EtcdHa's default, use the member's patch release. The default release would downgrade that member.
+            // Choose the image tag for the next etcd minor version on the upgrade path. EtcdHa has a default patch release for each etcd
+            // minor version. If a member already runs a newer patch release of the same minor version, use the newer release, so that the
+            // member is not downgraded.
             string tag = next == version ? last : TagLike(now, $"{running.Where(v => v.Minor == next.Minor).Append(next).Max()}");
             if (at.KubernetesVersion != desired.KubernetesVersion && VersionGate.Conflict(at with { ImageTag = tag }) is not null)
             {

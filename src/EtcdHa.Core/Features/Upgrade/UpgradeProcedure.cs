@@ -290,9 +290,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.UpgradePaused, Context.Topology, versions) { Subject = hop };
         }
 
-        // All members now run the same etcd version, so clear the "downgrade in progress" marker in the staging folder. There are two
-        // exceptions, in which the marker is kept: this command downgrades etcd's data format, or -HoldLast has left one member on a
-        // different etcd version.
+        // Clear the "downgrade in progress" marker in the staging folder, because the version change is complete. Keep the marker in two
+        // cases: if this command downgrades etcd's data format, or if -HoldLast has left one member on a different etcd version.
         Context.Staging.IsDowngrading &= upgrade.DowngradesData || isHeld;
     }
 

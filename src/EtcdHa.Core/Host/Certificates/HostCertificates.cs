@@ -34,10 +34,10 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         """;
 
     /// <summary>
-    /// Returns a partly filled certificate status, which is copied for each certificate on a host. Only the properties that these
-    /// certificates share are set: Topology, Member, Source and HostName.
+    /// Returns a template for the status objects that describe the certificates on one host. The template sets only the properties that are
+    /// the same for all of these certificates: Topology, Member, Source and HostName.
     /// </summary>
-    /// <param name="member">The member; null for a control plane host.</param>
+    /// <param name="member">The member that runs on the host; null for a control plane host.</param>
     public static EtcdCertificateStatus TemplateFor(HostSession session, EtcdTopology topology, EtcdMember? member) => new()
     {
         Topology = topology,

@@ -7,7 +7,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Certificates;
 
 /// <summary>A certificate file on a host or in the staging folder.</summary>
-/// <param name="Pem">The file's certificates, without anything else that the file holds.</param>
+/// <param name="Pem">The PEM certificates in the file. Any other content of the file, such as a private key, is left out.</param>
 /// <param name="WrittenAt">The file's modification time.</param>
 internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
 {
@@ -40,11 +40,11 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();
 
     /// <summary>
-    /// Checks whether this certificate, which was found on a host, is valid and newer than the certificate in the staging folder.
+    /// Checks whether this certificate from a host is valid, and is newer than the corresponding certificate in the staging folder.
     /// </summary>
     /// <param name="staged">The staging folder's certificate.</param>
     /// <param name="ca">The host's CA file.</param>
-    /// <param name="validity">The validity period with which the staging folder's certificate was issued.</param>
+    /// <param name="validity">The configured validity period of the staging folder's certificate.</param>
     /// <param name="now">The current time.</param>
     public bool Supersedes(PlacedCertificate staged, PlacedCertificate ca, TimeSpan validity, DateTimeOffset now)
     {
@@ -55,10 +55,10 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // Estimate when the certificate in the staging folder was issued. Its notBefore field does not tell, because kubeadm copies that
-        // field from the CA. One estimate is the file's modification time, which is too late if the folder was copied. Another estimate is
-        // notAfter minus the configured validity period, which is too late if the user has since shortened that period. Use the earlier of
-        // the two.
+        // Estimate when the certificate in the staging folder was issued. The certificate's notBefore field cannot be used, because kubeadm
+        // copies that field from the CA. The first estimate is the file's modification time; this estimate is too late if the folder was
+        // copied. The second estimate is notAfter minus the configured validity period; this estimate is too late if the user shortened
+        // that period afterwards. Use the earlier estimate.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

@@ -35,9 +35,9 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         """.ReplaceLineEndings("\n");
 
     /// <summary>
-    /// etcd's member list as stored in this data directory's database, with one line of JSON per member. Each line ends after the peer
-    /// URLs, as in <c>{"id":1,"peerURLs":["https://…"]</c>. The list is read only if the host has no etcd manifest, because reading it
-    /// requires a scan of the whole database.
+    /// The etcd member list that is stored in this data directory's database. Each line holds the start of one member's JSON record, cut
+    /// off after the peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c>. Reading the list is slow, because the whole database must be
+    /// scanned. The list is therefore read only if the host has no etcd manifest.
     /// </summary>
     public string Listed { get; init; } = "";
 

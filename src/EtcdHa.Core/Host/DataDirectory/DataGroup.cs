@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Finds the members whose data directories have the same cluster ID. These members could form a cluster again. A member without a
-/// write-ahead log is excluded, because the log stores the member ID and cluster ID that the member needs to start.
+/// Finds the members whose data directories contain the same cluster ID. If these members are started, they can form that cluster again. A
+/// member without a write-ahead log is excluded, because it cannot start without the member ID and cluster ID from that log.
 /// </summary>
 internal static class DataGroup
 {

@@ -4,16 +4,16 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Tells which member and cluster the etcd data on a host belongs to. To find out, the member ID and cluster ID stored in the data are
-/// compared with the IDs computed from the topology.
+/// Describes which member and which cluster own the etcd data on a host. EtcdHa determines the owner by comparing the member ID and cluster
+/// ID in the data with the IDs that it computes from the topology.
 /// </summary>
-/// <param name="Text">A description of whose data it is, including the IDs. Empty if the host has no etcd data.</param>
+/// <param name="Text">A description of the data's owner, including the IDs. Empty if the host has no etcd data.</param>
 internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
 {
     /// <summary>
-    /// Whether EtcdHa used the member list stored in the etcd data to find out which member the data belongs to. Normally, EtcdHa instead
-    /// computes the member's ID from the topology. It cannot compute the ID of a member that was added, repaired or moved after the cluster
-    /// was bootstrapped.
+    /// Whether EtcdHa identified the owner of a host's etcd data from the member list that is stored in the data. Normally, EtcdHa
+    /// identifies the owner by computing member IDs from the topology. That computation does not work for a member that was added, repaired
+    /// or moved after the cluster was bootstrapped.
     /// </summary>
     public bool IsListed { get; init; }
 
@@ -61,9 +61,9 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             ? " (the data is from a cluster that had the same members but used etcd's default initial-cluster-token)"
             : "";
 
-    // Returns a warning that the data on a host could be from an older cluster with the same member and cluster IDs. Returns an empty
-    // string if the IDs are unique. Clusters on the same addresses get the same IDs unless their initial-cluster-token differs, and the
-    // kubeadm HA etcd guide sets no token.
+    // Returns a warning that the etcd data on a host could be from an older cluster. Two clusters get the same member IDs and cluster ID if
+    // they have the same addresses and the same initial-cluster-token. The kubeadm HA etcd guide sets no token, so such duplicate IDs are
+    // possible. Returns an empty string if the topology's token makes the IDs unique.
     private static string SharedIds(EtcdTopology topology) => EtcdIds.AreUnique(topology)
         ? ""
         : "; the data could also be from an older cluster on the same addresses, because the initial-cluster-token is not unique";

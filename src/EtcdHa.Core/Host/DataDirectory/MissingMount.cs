@@ -11,9 +11,9 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record MissingMount(string MountPoint, string Source)
 {
     /// <summary>
-    /// The source of the shell function <c>missing_mounts DATA WAL</c>. The function prints each unmounted file system that should hold
-    /// etcd's data directory (DATA) or write-ahead log directory (WAL). It ignores a file system that has the noauto mount option, unless
-    /// etcd's write-ahead log is missing.
+    /// The source code of the shell function <c>missing_mounts DATA WAL</c>. DATA is etcd's data directory, and WAL is its write-ahead log
+    /// directory. The function prints each file system that should hold one of these directories but is not mounted. A file system with the
+    /// noauto mount option is printed only if etcd's write-ahead log is missing.
     /// </summary>
     public static string Function => ShellScript.Load("missing-mounts.sh");
 

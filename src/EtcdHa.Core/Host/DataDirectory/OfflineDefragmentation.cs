@@ -5,8 +5,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Shell scripts that defragment a data directory while etcd is stopped. They use a copy of etcdutl or etcdctl from the etcd container,
-/// because hosts have neither tool and a stopped container cannot run them.
+/// Shell scripts that defragment a data directory while etcd is stopped. The hosts do not have etcdutl or etcdctl installed, and these
+/// tools cannot be run in a stopped container. The scripts therefore copy one of the tools out of the etcd container before etcd stops.
 /// </summary>
 internal static class OfflineDefragmentation
 {

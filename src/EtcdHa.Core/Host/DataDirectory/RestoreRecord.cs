@@ -9,10 +9,10 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// restore.
 /// </summary>
 /// <param name="Token">The initial-cluster-token of the restored cluster.</param>
-/// <param name="Source">Identifies what is being restored. The value consists of the snapshot's SHA-256 (or the name of the surviving
-/// member), the cluster ID and the etcd image.</param>
-/// <param name="HasStarted">Whether some members may already be running with the restored data. If true, it is too late to restore another
-/// host with the same <paramref name="Token"/>.</param>
+/// <param name="Source">Identifies the data that is being restored. The value combines the snapshot's SHA-256, the cluster ID and the etcd
+/// image. If the cluster is restored from a surviving member instead of a snapshot, that member's name replaces the SHA-256.</param>
+/// <param name="HasStarted">Whether some members may already be running with the restored data. If true, no further host may be restored
+/// with this initial-cluster-token.</param>
 /// <param name="HasFile">Whether the snapshot has been completely uploaded to the host.</param>
 /// <param name="IsReady">Whether the member's restored data has been fully built, and only has to be moved into place.</param>
 internal sealed record RestoreRecord(string Token, string Source, RestoreRevisions Revisions, bool HasStarted, bool HasFile, bool IsReady)

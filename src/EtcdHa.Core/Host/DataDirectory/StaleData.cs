@@ -6,30 +6,31 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Decides what to do with existing data in the data directory of a member that is about to start. Without this check, etcd would silently
-/// start from that data and ignore the manifest's --initial-cluster flags. The member ID and cluster ID in the write-ahead log show whose
-/// data it is. These IDs are conclusive only if the cluster has a unique initial-cluster-token.
+/// Decides what to do if a member is about to start and its data directory already contains data. Left alone, etcd would silently start
+/// from that data and ignore the manifest's --initial-cluster flags. This class identifies the owner of the data by the member ID and
+/// cluster ID in the write-ahead log. These IDs identify the owner reliably only if the cluster has a unique initial-cluster-token.
 /// </summary>
 internal static class StaleData
 {
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Decides what to do if a member is about to start and its host already has etcd data. The method either keeps the data, plans to
-    /// rename the data directory, or throws. The method does not change the host.
+    /// Decides what to do if a member is about to start and its host already has etcd data. The method keeps the data, plans to rename the
+    /// data directory, or throws an exception. The method does not change the host.
     /// </summary>
     /// <param name="changes">The planned changes that install the member. One of them is a <see cref="MoveAsideStep"/>, which can rename
     /// the data directory.</param>
     /// <param name="answer">The results of inspecting the host's etcd manifest and data directory
     /// (<see cref="DataDirectoryState.Query"/>).</param>
     /// <returns>The planned changes, with the <see cref="MoveAsideStep"/> enabled if the data directory must be renamed.</returns>
-    /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryNotAdoptable</c>: nothing was changed.</exception>
+    /// <exception cref="EtcdHostException"><c>DataDirectoryStale</c>, <c>DataDirectoryNotAdoptable</c>: the member must not start with the
+    /// existing data.</exception>
     public static IReadOnlyList<StepChange> Decide(MemberTarget target, IReadOnlyList<StepChange> changes, HostAnswer answer)
     {
         EtcdStaleData how = target.Settings.StaleData;
 
-        // If the host already has an etcd manifest, keep the existing data: it is assumed to belong to the member in that manifest. If the
-        // data belongs to another member, later health and drift checks report that.
+        // If the host already has an etcd manifest, assume that the existing data belongs to the member in that manifest, and keep the
+        // data. If this assumption is wrong, later health checks and drift checks report the mismatch.
         DataDirectoryState state = answer.Of(DataDirectoryState.Query(target.Topology, target.Member));
         if (!state.HasMember || answer.State.Paths[MemberSteps.ManifestPath].Kind != PathKind.Absent)
         {

@@ -32,8 +32,8 @@ internal static class V2StoreCheck
     /// error. Run the script after the member has been stopped with <see cref="MoveAsideScript.Stop"/>.
     /// </summary>
     /// <param name="data">The data directory, which is mounted at <c>/restore</c> in the etcdutl container.</param>
-    /// <param name="log">The member's write-ahead log directory. With a wrong directory, etcdutl finds no log and wrongly reports that
-    /// there are no v2 keys.</param>
+    /// <param name="log">The member's write-ahead log directory. This path must be correct: if etcdutl finds no log there, it wrongly
+    /// reports that there are no v2 keys.</param>
     public static string Run(string runner, string manifest, string data, string log) => "back_at_end\n" + runner + string.Create(
         CultureInfo.InvariantCulture, $$"""
         if ! tool_output=$({{Program}} --data-dir /restore{{Option(data.TrimEnd('/'), log)}} 2>&1); then

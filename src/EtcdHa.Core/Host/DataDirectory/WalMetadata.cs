@@ -5,11 +5,12 @@ using Google.Protobuf;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// The member ID and cluster ID from the first records of every etcd write-ahead log file. The IDs never change during a member's lifetime
-/// (etcd: server/storage/wal, encoder.go and wal.go; walpb.Record, etcdserverpb.Metadata).
+/// The member ID and cluster ID that etcd writes at the start of every write-ahead log file. The IDs never change during a member's
+/// lifetime. In etcd's source code, the file format is defined in server/storage/wal (encoder.go and wal.go), by the messages walpb.Record
+/// and etcdserverpb.Metadata.
 /// </summary>
-/// <param name="MemberId">Metadata.NodeID.</param>
-/// <param name="ClusterId">Metadata.ClusterID.</param>
+/// <param name="MemberId">The member ID, from the NodeID field of etcd's Metadata message.</param>
+/// <param name="ClusterId">The cluster ID, from the ClusterID field of etcd's Metadata message.</param>
 internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
 {
     /// <summary>
@@ -76,8 +77,8 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         return ~crc;
     }
 
-    // Parses a protobuf message of the type Record or Metadata from etcd's write-ahead log. Both types have two numeric fields. Record also
-    // has a third field, which holds bytes. A message with more fields than these is invalid.
+    // Parses a protobuf message from etcd's write-ahead log. The message type is Record or Metadata. Both types have two numeric fields,
+    // and Record has a third field that holds bytes. A message with any additional field is treated as invalid.
     private static (ulong? First, ulong? Second, byte[] Data)? ReadMessage(ReadOnlySpan<byte> bytes)
     {
         using var input = new CodedInputStream(bytes.ToArray());

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Host.Files;
 /// file from standard input, writes it to a private temporary directory, and verifies it. Finally, it renames the files to their real paths
 /// and syncs them to disk, so that a power failure cannot leave an empty file.</para>
 /// <para>Files in the SSH user's home directory are written as that user, because root would follow any symbolic links that the user has
-/// placed there. The user's files are written after the files owned by root have been written to temporary directories.</para>
+/// placed there. The script first writes root's files to their temporary directories, and then writes the SSH user's files.</para>
 /// <para>The script removes its temporary directories when it exits. If a power failure leaves any behind, a later EtcdHa command removes
 /// them.</para>
 /// <para>The script is safe to run again after a dropped connection: it removes the temporary directories of earlier attempts, and installs

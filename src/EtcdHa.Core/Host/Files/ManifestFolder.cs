@@ -1,7 +1,10 @@
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>The files in a host's static pod folder, except etcd.yaml. The kubelet also starts a pod from each of these files.</summary>
-/// <param name="Others">The paths of the files and links. Names with a leading dot are excluded, because the kubelet ignores them.</param>
+/// <summary>
+/// The files other than etcd.yaml in a host's static pod folder. The kubelet treats each of these files as a pod manifest.
+/// </summary>
+/// <param name="Others">The paths of these files, including symbolic links. Files whose names start with a dot are excluded, because the
+/// kubelet ignores them.</param>
 /// <param name="OtherEtcds">The paths in <paramref name="Others"/> that are etcd manifests.</param>
 internal sealed record ManifestFolder(IReadOnlyList<string> Others, IReadOnlyList<string> OtherEtcds)
 {

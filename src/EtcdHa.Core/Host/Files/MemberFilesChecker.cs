@@ -5,8 +5,8 @@ using EtcdHa.Core.Documents.Steps;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// Checks a host's certificate and key files against the list of files in the kubeadm HA etcd guide. Every listed file must exist and be
-/// valid, and unlisted files are reported. The check never copies a private key off the host.
+/// Checks the certificate and key files on a member's host. Every file that the kubeadm HA etcd guide installs on a host must exist and be
+/// valid. Additional files are reported. The check never copies a private key off the host.
 /// </summary>
 internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
 {
@@ -17,8 +17,8 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
     private readonly IReadOnlyList<string> _names = KubeadmCertificates.FilesOf(expected.IncludesCaKey);
 
     /// <summary>
-    /// Returns a host query that checks the member's files and yields one result per file. The expected files come first, in the order in
-    /// which the kubeadm HA etcd guide lists them. Any unexpected files follow.
+    /// Returns a query that checks the certificate and key files on a member's host, and yields one result per file. The results for the
+    /// expected files come first, in the order of the file listing in the kubeadm HA etcd guide. The results for unexpected files follow.
     /// </summary>
     public static HostQuery<IReadOnlyList<CheckedFile>> Query(MemberTarget target, ExpectedFiles expected, DateTimeOffset now)
     {
@@ -131,9 +131,9 @@ internal sealed class MemberFilesChecker(MemberTarget target, ExpectedFiles expe
             : findings;
     }
 
-    // Checks that a private key file on the host matches its certificate, by comparing their public keys. If the staging folder has an
-    // identical copy of the private key file, the public key is derived from that copy. Without such a copy, the check uses the public key
-    // that the host reported.
+    // Checks that a private key file on the host belongs to its certificate. The check compares the certificate's public key with the
+    // public key that is derived from the private key. If the staging folder has an identical copy of the private key file, the public key
+    // is derived from that copy. If there is no such copy, the check uses the public key that the host reported.
     private IEnumerable<FileFinding> KeyFindings(string name, PathState found, MemberFilesInspection inspected)
     {
         string certificateName = name[..^".key".Length] + ".crt";

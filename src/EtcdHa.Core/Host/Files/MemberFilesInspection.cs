@@ -13,8 +13,9 @@ namespace EtcdHa.Core.Host.Files;
 internal sealed class MemberFilesInspection(
     Dictionary<string, string> certificates, Dictionary<string, string> publicKeys, IReadOnlyList<string> found)
 {
-    // Shell functions that print a certificate file and the public key of a private key file. public_key prints "unreadable" if openssl
-    // cannot read the key file. It prints an empty value if openssl is not installed.
+    // Two shell functions. "certificate" prints the content of a certificate file. "public_key" derives the public key from a private key
+    // file and prints it. "public_key" prints "unreadable" if openssl cannot read the key file, and an empty value if openssl is not
+    // installed.
     internal const string Functions = """
         certificate() { if [ -f "$1" ]; then printf 'crt|%s\n' "$(base64 -w0 < "$1")"; else echo 'crt|'; fi; }
         public_key() {
@@ -38,11 +39,11 @@ internal sealed class MemberFilesInspection(
     public IReadOnlyList<string> Found => found;
 
     /// <summary>
-    /// Returns a query that inspects a host's certificates directory. The query also lists ~/pki, because operators who follow the kubeadm
-    /// HA etcd guide can leave private keys there. Symbolic links in ~/pki are not followed.
+    /// Returns a query that inspects a host's certificates directory. The query also lists the files in ~/pki, because operators who follow
+    /// the kubeadm HA etcd guide may have left private keys there. Symbolic links in ~/pki are not followed.
     /// </summary>
-    /// <param name="known">The private keys that EtcdHa already knows. If a key file on the host has the checksum of a known key, the host
-    /// does not need to run openssl to derive the public key.</param>
+    /// <param name="known">The private keys from the staging folder. If a key file on the host has the same checksum as one of these keys,
+    /// the host does not need to run openssl to derive the public key.</param>
     public static HostQuery<MemberFilesInspection> Query(
         string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)
     {

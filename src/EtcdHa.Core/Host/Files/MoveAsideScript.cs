@@ -5,9 +5,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// Shell functions that rename files instead of deleting them, and that check whether etcd still uses a data directory. A renamed file
-/// stays on the same file system, and its new name contains a UTC timestamp. After each rename, the functions sync the change to disk and
-/// print <c>moved|OLD PATH|NEW PATH</c>.
+/// Shell functions that rename files instead of deleting them. Further functions check whether etcd still uses a data directory. A renamed
+/// file stays on the same file system, and its new name contains a UTC timestamp. After each rename, the functions sync the change to disk
+/// and print <c>moved|OLD PATH|NEW PATH</c>.
 /// </summary>
 internal static class MoveAsideScript
 {
@@ -41,14 +41,15 @@ internal static class MoveAsideScript
         = $"aside {PosixShell.Quote(MemberSteps.StoppedManifestPath)} {PosixShell.Quote(MemberSteps.StoppedManifestPath)}.$stamp\n";
 
     /// <summary>
-    /// The shell functions that move etcd's data out of the way without deleting it, and that check for running processes.
+    /// The shell functions for moving etcd's data to another folder, and for checking whether processes are still running.
     /// </summary>
     /// <remarks>
     /// <para><c>data_aside DIRECTORY LOG</c> moves the "member" folder out of etcd's data directory, into a new sibling directory. If the
     /// data directory is a mount point or a link, the "member" folder is instead renamed within the data directory. The data directory
     /// itself is never moved.</para>
-    /// <para>The functions consider the data to be in use while an etcd process holds the file lock (flock) on the database. A process of
-    /// another user is not considered to use the data just because it is named etcd.</para>
+    /// <para>A data directory counts as in use if a process holds the file lock (flock) on its database. It also counts as in use if a
+    /// process named etcd has the directory on its command line. That second check ignores processes that run as a different user than the
+    /// script.</para>
     /// <para><c>runs PID:START …</c> checks whether any of the given processes is still running. Each process is identified by its ID and
     /// its start time.</para>
     /// </remarks>
@@ -83,14 +84,14 @@ internal static class MoveAsideScript
         """;
 
     /// <summary>
-    /// Returns a script that stops etcd by moving its manifest out of the static pod folder. The script then waits for the given etcd
-    /// processes to exit, and for any other process that uses etcd's data. If etcd does not exit, or if the script is interrupted, the
-    /// script restores the manifest, so that the kubelet keeps managing etcd. The script also defines the shell function <c>back</c>, which
-    /// later commands can call to restore the manifest.
+    /// Returns a script that stops etcd by moving its manifest out of the static pod folder. The script then waits until the given etcd
+    /// processes have exited and no other process uses etcd's data. If etcd does not exit, or if the script is interrupted, the script
+    /// moves the manifest back, so that the kubelet keeps managing etcd. Commands that are appended to the script can also move the
+    /// manifest back, by calling the shell function <c>back</c>.
     /// </summary>
     /// <param name="wait">How long to wait for the processes to exit.</param>
-    /// <param name="isForGood">Whether to also wait until no etcd process has existed for 3 seconds. This covers a crash-looping etcd,
-    /// which the kubelet may start once more before it notices that the manifest is gone.</param>
+    /// <param name="isForGood">Whether to also wait until 3 seconds have passed without any etcd process. If etcd is crash-looping, the
+    /// kubelet may start etcd once more before the kubelet notices that the manifest is gone.</param>
     /// <param name="keptAs">The path to move the manifest to. If null, the manifest moves to the parent of the static pod folder, and gets
     /// a timestamp in its name.</param>
     public static string Stop(

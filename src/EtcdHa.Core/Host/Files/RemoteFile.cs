@@ -3,9 +3,9 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Host.Files;
 
-/// <summary>A snapshot file, local or on a host, that is transferred in chunks because it may be larger than memory.</summary>
+/// <summary>A snapshot file on the workstation or on a host. The file is transferred in chunks, because it may not fit in memory.</summary>
 /// <param name="Sha256">The SHA-256 of the whole file, in lower-case hex.</param>
-/// <param name="ReadAsync">Reads a number of bytes at an offset. Returns fewer bytes at the end of the file.</param>
+/// <param name="ReadAsync">Reads the requested number of bytes from the given offset. Returns fewer bytes if the file ends first.</param>
 internal sealed record RemoteFile(long Length, string Sha256, Func<long, int, CancellationToken, Task<ReadOnlyMemory<byte>>> ReadAsync)
 {
     private const int ChunkLength = 8 << 20;

@@ -57,9 +57,9 @@ internal static class StatScript
     private const char ArgumentSeparator = '\x1f';
 
     // The shell function that inspects files and directories on a host. The function starts only three processes for any number of paths,
-    // because starting processes is slow. It appends "/." to a directory name, so that a symbolic link to a directory is followed. It
-    // leaves the output of sha256sum in the shell variable $sums for later queries. In that output, a line starts with a backslash if its
-    // file name contains a backslash.
+    // because starting processes is slow. The function appends "/." to each directory path, so that a symbolic link to a directory is
+    // followed. It stores the output of sha256sum in the shell variable $sums, for use by later parts of the same script. Note that
+    // sha256sum prefixes an output line with a backslash if the file name on that line contains a backslash.
     private static string PathFunction => ShellScript.Load("stat.sh");
 
     /// <summary>Returns a shell script that prints the state of the given paths and systemd units on a host.</summary>

@@ -43,8 +43,9 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Returns a script that defines the shell function <c>run</c>, which runs a program from an image with a host folder mounted at
-    /// <c>/restore</c>. Returns null if no tool on the host can run containers.
+    /// Returns a script that defines the shell function <c>run</c>. That function runs a program in a container created from the given
+    /// image. The given host folder is mounted in the container at <c>/restore</c>. This method returns null if no tool on the host can run
+    /// containers.
     /// </summary>
     public static string? RunnerOf(KubeletFacts facts, string image, string folder)
     {
@@ -58,12 +59,12 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Pulls the topology's etcd image and the container runtime's sandbox image, unless they are already present. Uses the tool that
-    /// matches the runtime.
+    /// Pulls the topology's etcd image and the container runtime's sandbox (pause) image on a host, unless the images are already present.
+    /// The tool that pulls the images, such as crictl, depends on the host's container runtime.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>ImagePullFailed</c>, <c>SandboxImagePullFailed</c>, and the errors of
-    /// <see cref="Choose"/>.</exception>
-    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ImagePullFailed</c> or <c>SandboxImagePullFailed</c>: an image could not be pulled. The
+    /// errors of <see cref="Choose"/> can also occur.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>: a command on the host timed out.</exception>
     public static async Task<EtcdHostImage> PullAsync(
         HostSession session, MemberTarget target, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
     {
@@ -116,8 +117,8 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Returns the container runtime's sandbox (pause) image; null if it is unknown. Docker Engine leaves the choice to the kubelet, so for
-    /// Docker the result is the pause image in kubeadm's image list.
+    /// Returns the container runtime's sandbox (pause) image, or null if the image is unknown. With Docker Engine, the kubelet chooses the
+    /// sandbox image. For Docker, this method therefore returns the pause image from kubeadm's image list.
     /// </summary>
     public static string? SandboxImage(ObservedRuntime runtime, EtcdTopology topology) => runtime.SandboxImage
         ?? (runtime.Runtime == EtcdContainerRuntime.Docker

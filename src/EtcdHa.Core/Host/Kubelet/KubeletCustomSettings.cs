@@ -21,8 +21,8 @@ internal static class KubeletCustomSettings
     public static string QueryScript(KubeletOptions options) => $"set -- {PosixShell.Join(Paths(options))}\n{Script}";
 
     /// <summary>
-    /// Finds the planned changes that would overwrite the operator's custom settings in a kubelet file. Returns all planned changes, with
-    /// those changes extended to back up the old file. Does not change the host.
+    /// Returns the planned changes, with backups added where they are needed. A change gets a backup of the old file if it would overwrite
+    /// the operator's custom settings in a kubelet file. This method does not change the host.
     /// </summary>
     /// <param name="warnings">Receives warnings that list the custom settings that will no longer apply.</param>
     public static IReadOnlyList<StepChange> Keep(
@@ -43,8 +43,9 @@ internal static class KubeletCustomSettings
                 return change;
             }
 
-            // The kubelet's old systemd drop-in may point to the kubelet configuration file from the kubeadm HA etcd guide. EtcdHa's new
-            // drop-in points to a different file. In that case, warn that the settings in the old configuration file will no longer apply.
+            // Warn if the kubelet will stop reading its old configuration file, because the settings in that file will then no longer
+            // apply. This happens if the old systemd drop-in uses the configuration file path from the kubeadm HA etcd guide, and EtcdHa's
+            // new drop-in uses a different path.
             string guidePath = KubeletOptions.GuideConfigPath;
             if (change.Path == options.DropInPath && guidePath != options.ConfigPath && old.Contains(guidePath, StringComparison.Ordinal))
             {

@@ -32,10 +32,10 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRunti
 
         """;
 
-    // The script that collects facts about the kubelet and the container runtimes on a host. The script takes the path of the kubelet
-    // binary from the kubelet's main systemd unit file, because EtcdHa's systemd drop-in may still name an older binary. The script also
-    // reads containerd's effective configuration. That configuration may contain registry passwords, so the script prints only the lines
-    // about plugins, cgroups, config_path and the sandbox image.
+    // The script that collects facts about the kubelet and the container runtimes on a host. The script reads the path of the kubelet
+    // binary from the kubelet's main systemd unit file. It does not use the path in EtcdHa's systemd drop-in, because that path may point
+    // to an older binary. The script also reads containerd's effective configuration. That configuration may contain registry passwords, so
+    // the script prints only the lines about plugins, cgroups, config_path and the sandbox image.
     private static string Script => AnswerFunction + ShellScript.Load("kubelet-facts.sh");
 
     public static HostQuery<KubeletFacts> Query { get; } = new(

@@ -14,18 +14,20 @@ internal sealed record KubeletDecision(KubeletSettings Settings, string? Version
 /// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
 internal static class KubeletInstaller
 {
-    // Placeholder kubelet settings, used to inspect a host whose kubelet version is not known yet. These settings select the format that
-    // uses the most files, so the inspection covers the files of every kubelet version.
+    // Placeholder kubelet settings for inspecting a host whose kubelet version is not known yet. Different kubelet versions are configured
+    // with different files. These settings select the configuration that has the most files, so that the inspection reads the files for
+    // every kubelet version.
     private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
 
     /// <summary>
-    /// Installs the kubelet's systemd drop-in and configuration on a host, in the format that the host's kubelet version and container
-    /// runtime need. If anything changed, restarts the kubelet and waits until the kubelet runs with the new files. An existing
-    /// KubeletConfiguration file is not deleted, even if the new drop-in does not use it.
+    /// Installs the kubelet's systemd drop-in and configuration on a host. The format of these files depends on the host's kubelet version
+    /// and container runtime. If anything changed, the method restarts the kubelet and waits until the kubelet runs with the new files. An
+    /// existing KubeletConfiguration file is not deleted, even if the new drop-in does not use that file.
     /// </summary>
-    /// <exception cref="EtcdHostException">The kubelet is unusable (see <see cref="Query"/>), and nothing was changed.
-    /// <c>KubeletNotRunning</c>: the kubelet did not start; the error message ends with the kubelet's systemd log.
-    /// <c>KubeletDropInOverridden</c>: the kubelet is running without the new configuration.</exception>
+    /// <exception cref="EtcdHostException">The host's kubelet failed the checks in <see cref="Query"/>; in this case nothing was changed.
+    /// The method can also fail after the restart, with one of two error IDs. <c>KubeletNotRunning</c>: the kubelet did not start, and the
+    /// error message ends with the kubelet's systemd log. <c>KubeletDropInOverridden</c>: the kubelet is running without the new
+    /// configuration.</exception>
     public static async Task<EtcdKubeletService> InstallAsync(
         HostSession session, MemberTarget target, KubeletOptions options, StepTools tools, CancellationToken cancellationToken)
     {

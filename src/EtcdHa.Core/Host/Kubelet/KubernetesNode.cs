@@ -3,10 +3,11 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// <summary>Detects a kubelet that belongs to a Kubernetes cluster.</summary>
 internal static class KubernetesNode
 {
-    // A script that finds the kubelet's kubeconfig, which shows that the host is a Kubernetes node. The script searches the running
-    // kubelet's command line. It also searches the kubelet's systemd unit, because a stopped kubelet rejoins its cluster when it starts.
-    // The unit's environment variables are searched only if ExecStart uses variables. A kubeconfig path is ignored if the file does not
-    // exist, because kubeadm's drop-in contains such paths even on a new host.
+    // A script that looks for the kubelet's kubeconfig file. If the kubelet has a kubeconfig, the host is a Kubernetes node. The script
+    // searches the running kubelet's command line for the file's path. It also searches the kubelet's systemd unit, because a stopped
+    // kubelet rejoins its Kubernetes cluster when it starts. The unit's environment variables are searched only if ExecStart refers to
+    // variables. A path is ignored if the file does not exist, because kubeadm's drop-in names kubeconfig files even on a host that never
+    // joined a cluster.
     private const string Script = """
         shown=$(systemctl show -p MainPID -p ExecStart -p Environment -p EnvironmentFiles -- kubelet.service 2>/dev/null) || shown=
         words= variables= files= previous=

@@ -6,12 +6,14 @@ namespace EtcdHa.Core.Host.Kubelet;
 
 /// <summary>
 /// <para>The shell scripts that enable and restart the kubelet, wait until it has started, and print the state of its systemd unit.</para>
-/// <para>The kubelet counts as started when it listens on its healthz port, 127.0.0.1:10248, and systemd has not had to restart it again.
-/// The kubelet opens that port only after it has reached the container runtime and opened the manifest folder (<c>run</c> in
-/// <c>cmd/kubelet/app/server.go</c>). The scripts look up the port in /proc, so they need no extra program on the host.</para>
+/// <para>The kubelet counts as started when two conditions hold: it listens on its healthz port (127.0.0.1:10248), and systemd has not
+/// restarted it automatically in the meantime. The kubelet opens that port only after it has connected to the container runtime and opened
+/// the static pod folder (see the function <c>run</c> in <c>cmd/kubelet/app/server.go</c>). The scripts look up the port in /proc, so they
+/// need no extra program on the host.</para>
 /// <para>The kubelet can still fail after opening the port. The scripts therefore wait up to 0.75 s more, until the kubelet logs the start
-/// of its plugin manager. No fatal startup step follows that log line (<c>initializeRuntimeDependentModules</c> in
-/// <c>pkg/kubelet/kubelet.go</c>). This extra wait is skipped if a later check of etcd would reveal a failed kubelet anyway.</para>
+/// of its plugin manager. After that log line, no startup step can make the kubelet exit (see <c>initializeRuntimeDependentModules</c> in
+/// <c>pkg/kubelet/kubelet.go</c>). This extra wait is skipped if EtcdHa checks etcd afterwards, and that check would reveal a failed
+/// kubelet anyway.</para>
 /// </summary>
 internal static class UnitRestart
 {
@@ -23,9 +25,9 @@ internal static class UnitRestart
 
         """;
 
-    // The script that restarts the kubelet. The script also prints how to detect that the kubelet has started: by its open healthz port
-    // alone, or also by its log. If the port was already open before the restart, the log is always checked too, because another program
-    // may own the port.
+    // The script that restarts the kubelet. Its output tells the wait script what to wait for: only the kubelet's healthz port, or also a
+    // startup message in the kubelet's log. If the port was already open before the restart, the log message is always required, because
+    // the open port may belong to another program.
     private const string Restart = """
         since=$(date +%s) wait_for=port
         [ "$later" = 1 ] && ! listening || wait_for=start

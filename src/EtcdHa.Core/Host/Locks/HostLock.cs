@@ -25,9 +25,9 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     private string? _seen;
 
     /// <summary>
-    /// Remembers the value of the host's change counter, which increases whenever EtcdHa changes the host. Before this command changes the
-    /// host, it compares the counter with the remembered value to detect changes by other commands. Later calls do not overwrite the
-    /// remembered value, because the plan may be based on the earliest inspection of the host.
+    /// Remembers the value of the host's change counter. The counter increases whenever EtcdHa changes the host. Before the current command
+    /// changes the host, it compares the counter with the remembered value, to detect changes by other commands. Only the first call of
+    /// this method stores a value, because the command's plan may be based on its first inspection of the host.
     /// </summary>
     public void RecordChangeCounter(RemoteAnswer facts) => _seen ??= facts.Value("changes");
 
@@ -48,7 +48,7 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
     /// if the current command has nothing to change on the host. A command that changes the host does this cleanup automatically when it
     /// acquires the host's lock.
     /// </summary>
-    /// <param name="openRun">The ID of the earlier command, which the host's journal showed as unfinished.</param>
+    /// <param name="openRun">The ID of the earlier command. The host's journal lists that command as unfinished.</param>
     public async Task CleanUpInterruptedRunAsync(string openRun, CancellationToken cancellationToken)
     {
         if (!_isHeld && openRun != run.Identity.RunId)
@@ -126,9 +126,9 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
         throw output.Answer.Unreadable();
     }
 
-    // Removes the output of the locking code from the output of a remote script. The locking code runs before the script: it acquires the
-    // host's lock, writes the journal, and finally prints a marker line. Returns null if the marker line is missing, which means that the
-    // script never started.
+    // Returns only a remote script's own output, without the output of the locking code that runs before the script. The locking code
+    // acquires the host's lock, writes the journal, and finally prints a marker line. If the marker line is missing, the script never
+    // started, and this method returns null.
     private static RemoteOutput? OwnOutput(RemoteOutput output)
     {
         ReadOnlySpan<byte> line = Encoding.ASCII.GetBytes(HostLockScript.StartMarker + "\n");

@@ -5,11 +5,11 @@ namespace EtcdHa.Core.Host.Locks;
 /// <summary>
 /// <para>The shell scripts that manage a host's lock file and journal file. The scripts run as root. Both files consist of lines with
 /// fields separated by '|'.</para>
-/// <para>The lock file is in /run, so a reboot removes it. It records which EtcdHa command holds the lock, and when that command last
-/// renewed it. Scripts use flock to modify the lock file one at a time.</para>
-/// <para>A script that changes the host holds a flock on a second file until it exits. No other command can take over the lock during that
-/// time, even if the workstation that started the script has disconnected.</para>
-/// <para>The journal file is on disk. Each update replaces it atomically and syncs it.</para>
+/// <para>The lock file records which EtcdHa command has locked the host, and when that command last renewed the lock. The lock file is in
+/// /run, so a reboot removes it. Scripts use flock(1) so that only one script at a time modifies the lock file.</para>
+/// <para>While a script is changing the host, the script also holds a flock on a separate file. No other command can lock the host until
+/// that script exits, even if the workstation that started the script has disconnected.</para>
+/// <para>The journal file survives a reboot. Each update replaces the journal file atomically and flushes it to disk.</para>
 /// </summary>
 internal static class HostLockScript
 {
@@ -35,8 +35,8 @@ internal static class HostLockScript
     public const string StartMarker = "begun|";
 
     /// <summary>
-    /// The script that is added to every query of a host. It prints the host's change counter, which increases whenever EtcdHa changes the
-    /// host. If the host's journal shows an unfinished EtcdHa command, the script also prints the ID under which that command is recorded.
+    /// The script that is added to every query of a host. The script prints the host's change counter, a number that increases whenever
+    /// EtcdHa changes the host. If the host's journal shows an unfinished EtcdHa command, the script also prints that command's ID.
     /// </summary>
     public const string ChangeCounterQuery = Changes + """
         changes; printf 'changes|%s\n' "$changes"
@@ -88,13 +88,15 @@ internal static class HostLockScript
 
     /// <summary>
     /// Adds locking and journaling to a script that changes the host. The returned script holds the host's lock while it runs, and records
+    /// Adds locking and journaling to a script that changes the host. The returned script holds the host's lock while it runs, and records
     /// its start and end in the host's journal.
     /// </summary>
-    /// <param name="isHeld">Whether the current EtcdHa command has already acquired the lock. If so, the script fails if the command has
-    /// lost the lock since then.</param>
-    /// <param name="seen">The value of the host's change counter when the current command inspected the host. The counter reveals whether
-    /// another command has changed the host since then. Null skips that check.</param>
-    /// <param name="stages">The directories in which a power failure could leave the script's temporary files.</param>
+    /// <param name="isHeld">Whether the current EtcdHa command acquired the host's lock earlier. If true, the script fails if the command
+    /// no longer holds the lock.</param>
+    /// <param name="seen">The value that the host's change counter had when the current command inspected the host. The script compares
+    /// this value with the current counter, to detect changes by other commands. Pass null to skip the comparison.</param>
+    /// <param name="stages">The directories in which the script creates temporary files. A power failure could leave those files
+    /// behind.</param>
     public static string Wrap(HostRun run, bool isHeld, string? seen, string step, IEnumerable<string> stages, string text)
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
@@ -126,8 +128,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// Returns a script that releases the host's lock. The script first waits until the current EtcdHa command's changes on the host have
-    /// ended. The script also archives the host's journal, unless the command's last change was interrupted.
+    /// Returns a script that releases the host's lock. If the current EtcdHa command is still changing the host, the script first waits for
+    /// that change to end. The script also archives the host's journal, unless the journal shows that the last change was interrupted.
     /// </summary>
     public static string Release(HostRun run) => Variables(run, true, null) + $"failed={(run.HasFailed ? 1 : "")}\n" + Functions + """
         exec 8>>/run/etcdha/step

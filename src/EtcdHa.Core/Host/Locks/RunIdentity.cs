@@ -4,13 +4,13 @@ using System.Security.Cryptography;
 namespace EtcdHa.Core.Host.Locks;
 
 /// <summary>
-/// The identity of one execution of a cmdlet (a run). It is written to the hosts' locks and journals, so that other operators can see who
-/// is changing the cluster.
+/// Identifies one execution of a cmdlet. EtcdHa writes these values to the lock and the journal on each host, so that other operators can
+/// see who is changing the cluster.
 /// </summary>
 /// <param name="RunId">A unique ID made of a timestamp and a random suffix. It contains only letters, digits and '-'.</param>
-/// <param name="Owner"><c>user@workstation</c>.</param>
+/// <param name="Owner">The operator who runs the cmdlet, as <c>user@workstation</c>.</param>
 /// <param name="Cluster">The names of the cluster's members.</param>
-/// <param name="PlanHash">The hash of the plan that is run; empty for a cmdlet without a plan.</param>
+/// <param name="PlanHash">The hash of the plan that the cmdlet applies; empty for a cmdlet without a plan.</param>
 internal sealed record RunIdentity(string RunId, string Owner, int ProcessId, string Command, string Cluster, string PlanHash)
 {
     /// <summary>Creates the identity of a new cmdlet execution in this process, with a unique ID.</summary>

@@ -30,9 +30,9 @@ internal static class EtcdAdvisories
         (new(3, 6, 0), new(3, 6, 5), Defragmentation + "Use 3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
-    // The etcd versions that have no time limit for TLS handshakes and are therefore open to a denial-of-service attack. This defect is not
-    // in the main list of known etcd defects, because it affects kubeadm's default etcd images. In the main list, it would cause a warning
-    // for every new topology.
+    // The etcd versions that have no time limit for TLS handshakes and are therefore open to a denial-of-service attack. These versions are
+    // kept separate from the list of known etcd defects (All). They include kubeadm's default etcd versions, so adding them to that list
+    // would cause a warning for every new topology.
     private static readonly (Version From, Version Before)[] WithoutHandshakeLimit =
         [(new(3, 5, 0), new(3, 5, 33)), (new(3, 6, 0), new(3, 6, 14)), (new(3, 7, 0), new(3, 7, 1))];
 

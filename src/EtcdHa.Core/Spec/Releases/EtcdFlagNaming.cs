@@ -1,9 +1,10 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Renames a topology's extra etcd arguments to the flag names that its etcd version expects. etcd 3.6 replaced each <c>experimental-</c>
-/// flag with either a feature gate or a flag without that prefix. etcd 3.7 no longer accepts the old names. An argument is renamed only if
-/// necessary: if the etcd version rejects the old name, or if the manifest also contains the new name.
+/// Renames a topology's extra etcd arguments to the flag names that the topology's etcd version expects. etcd 3.6 replaced each
+/// <c>experimental-</c> flag with either a feature gate or a flag without that prefix. etcd 3.7 no longer accepts the old names. An
+/// argument is renamed in only two cases: the etcd version rejects the old name, or the etcd manifest would otherwise contain both the old
+/// name and the new name.
 /// </summary>
 internal static class EtcdFlagNaming
 {
@@ -18,9 +19,10 @@ internal static class EtcdFlagNaming
             return topology;
         }
 
-        // Renaming an experimental etcd flag can produce a new --feature-gates argument. That argument replaces any inherited
-        // --feature-gates argument: a member inherits from the topology, and the topology inherits kubeadm's defaults. To avoid losing the
-        // inherited feature gates, pass the inherited arguments (beside) to Rename, which copies their gates into the new argument.
+        // Rename can convert an experimental etcd flag into a --feature-gates argument. The new argument would override an inherited
+        // --feature-gates argument, and the inherited gates would be lost. (A member inherits arguments from the topology, and the topology
+        // inherits kubeadm's default arguments.) Therefore, pass the inherited arguments to Rename, so that Rename can copy their gates
+        // into the new argument.
         EtcdNameValue[] beside = [.. VersionGate.DefaultArguments(topology)];
         EtcdNameValue[] all = Rename(topology.ExtraArgs, etcd, beside);
         beside = [.. all, .. beside.Where(b => all.All(a => a.Name != b.Name))];

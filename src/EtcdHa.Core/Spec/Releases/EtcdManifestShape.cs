@@ -1,8 +1,9 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// The version-specific features of kubeadm's etcd manifest, apart from the image and addresses. The defaults match Kubernetes 1.13.
-/// <see cref="EtcdManifestShapes"/> lists the later changes.
+/// The parts of kubeadm's etcd manifest that differ between Kubernetes versions, not including the image and the addresses. The default
+/// property values describe the manifest of Kubernetes 1.13. <see cref="EtcdManifestShapes"/> lists the changes in later Kubernetes
+/// versions.
 /// </summary>
 internal sealed record EtcdManifestShape
 {
@@ -28,8 +29,8 @@ internal sealed record EtcdManifestShape
     public string? ReadinessPath { get; init; }
 
     /// <summary>
-    /// The URL path of the startup probe, or null if there is no startup probe. In a manifest without a startup probe, the liveness probe
-    /// starts later and uses the Kubernetes default period.
+    /// The URL path of the etcd pod's startup probe, or null if the pod has no startup probe. Without a startup probe, the liveness probe
+    /// gets a longer initial delay and uses the Kubernetes default for periodSeconds.
     /// </summary>
     public string? StartupPath { get; init; }
 
@@ -59,8 +60,8 @@ internal sealed record EtcdManifestShape
     public bool NamesProbePort { get; init; }
 
     /// <summary>
-    /// Returns kubeadm's default etcd arguments, but only the arguments whose flags were renamed in etcd 3.6. If
-    /// <paramref name="usesCurrentFlagNames"/> is true, the result has the new flag names. If it is false, the result has the old names.
+    /// Returns those of kubeadm's default etcd flags that were renamed in etcd 3.6, with their values. The flags have their new names if
+    /// <paramref name="usesCurrentFlagNames"/> is true, and their old names if it is false.
     /// </summary>
     public IEnumerable<EtcdNameValue> RenamedArguments(bool usesCurrentFlagNames)
     {

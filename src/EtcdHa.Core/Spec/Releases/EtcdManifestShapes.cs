@@ -2,8 +2,9 @@ namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
 /// The formats of the etcd manifest that kubeadm has generated over time, oldest first. Each format is named after the kubeadm version that
-/// introduced it. Sources: kubeadm's phases/etcd/local.go and util/staticpod/utils.go, the kubernetes/kubernetes pull requests cited below,
-/// and manifests from real clusters with Kubernetes 1.14.0, 1.16, 1.17, 1.19, 1.21.0, 1.22 to 1.24, 1.29.0 and 1.30.14.
+/// introduced it. The formats are taken from kubeadm's source code (phases/etcd/local.go and util/staticpod/utils.go) and from the
+/// kubernetes/kubernetes pull requests cited below. Manifests from real clusters are a further source (Kubernetes 1.14.0, 1.16, 1.17, 1.19,
+/// 1.21.0, 1.22 to 1.24, 1.29.0 and 1.30.14).
 /// </summary>
 internal static class EtcdManifestShapes
 {

@@ -33,8 +33,9 @@ internal static class EtcdUpgrade
     ]);
 
     /// <summary>
-    /// Returns the shortest upgrade path: the versions that all members must run in turn, ending with the desired version. Each
-    /// intermediate version is the newest patch release that kubeadm installs, unless etcd requires a newer patch release.
+    /// Returns the shortest upgrade path: the etcd versions that all members must run in turn, ending with the desired version. For each
+    /// intermediate minor version of etcd, the path uses the newest patch release that kubeadm installs. If etcd requires an even newer
+    /// patch release for the next upgrade, the path uses that release instead.
     /// </summary>
     /// <param name="oldest">The oldest etcd version that a member runs.</param>
     /// <param name="desired">The desired etcd version. Its minor version must not be older than that of <paramref name="oldest"/>.</param>

@@ -7,7 +7,8 @@ namespace EtcdHa.Core.Spec.Releases;
 internal sealed record EtcdVersionSpan(IReadOnlyList<Version> Since, Version? RemovedIn)
 {
     /// <summary>Creates the range of etcd versions that support a flag or another feature, from version numbers given as text.</summary>
-    /// <param name="since">The etcd versions that added the feature, separated by spaces.</param>
+    /// <param name="since">The etcd versions that added the feature, separated by spaces. A feature that was backported has several such
+    /// versions.</param>
     public static EtcdVersionSpan Of(string since, string? goneIn) =>
         new([.. since.Split(' ').Select(Version.Parse)], goneIn is null ? null : Version.Parse(goneIn));
 

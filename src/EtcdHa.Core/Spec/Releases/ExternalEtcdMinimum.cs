@@ -4,10 +4,10 @@ namespace EtcdHa.Core.Spec.Releases;
 internal static class ExternalEtcdMinimum
 {
     /// <summary>
-    /// Returns a warning if the control plane's kubeadm would reject the topology's etcd version. Returns null if kubeadm accepts the
-    /// version, or if the image tag contains no version.
+    /// Returns a warning if kubeadm on the control plane would reject the topology's etcd version as too old. Returns null if kubeadm
+    /// accepts the etcd version, or if the etcd image tag contains no version.
     /// </summary>
-    /// <param name="kubernetesVersion">The version of the control plane.</param>
+    /// <param name="kubernetesVersion">The Kubernetes version of the control plane.</param>
     /// <exception cref="EtcdTopologyException">A Kubernetes version is invalid or unknown.</exception>
     public static string? Warning(EtcdTopology topology, string kubernetesVersion)
     {

@@ -24,14 +24,15 @@ internal sealed record KubernetesRelease
     public required ImmutableArray<(int FromPatch, string Tag)> EtcdTags { get; init; }
 
     /// <summary>
-    /// The etcd image tags that kubeadm uses for a cluster of the previous Kubernetes minor version, for example when kubeadm 1.34 manages
-    /// a 1.33 cluster. Each tag is listed with the first kubeadm patch release that uses it.
+    /// The etcd image tags that kubeadm uses when the cluster is one Kubernetes minor version older than kubeadm itself. An example is
+    /// kubeadm 1.34 managing a Kubernetes 1.33 cluster. Each entry contains a kubeadm patch number and the tag that is used from that patch
+    /// release on.
     /// </summary>
     public required ImmutableArray<(int FromPatch, string Tag)> PreviousMinorEtcdTags { get; init; }
 
     /// <summary>
-    /// The minimum version that kubeadm requires of an external etcd (kubeadm: constants.MinExternalEtcdVersion). Each etcd version is
-    /// listed with the first kubeadm patch release that requires it.
+    /// The oldest version of an external etcd that kubeadm accepts (kubeadm: constants.MinExternalEtcdVersion). This minimum can change
+    /// between kubeadm patch releases. Each entry contains a kubeadm patch number and the minimum etcd version from that patch release on.
     /// </summary>
     public required ImmutableArray<(int FromPatch, Version Etcd)> MinimumExternalEtcd { get; init; }
 

@@ -6,10 +6,11 @@ namespace EtcdHa.Core.Spec.Releases;
 /// The table of supported Kubernetes minor versions. Related tables are <see cref="EtcdManifestShapes"/> and <see cref="EtcdFlags"/>.
 /// </summary>
 /// <remarks>
-/// The main source is kubeadm's code for each minor version: constants.go, images.go and phases/etcd/local.go. The images of each patch
-/// release come from minikube's constants_kubeadm_images.go (1.16 and newer) and from the output of <c>kubeadm config images list</c> (1.13
-/// to 1.15). Golden files from real kubeadm releases cover 1.17 to 1.36. The data for 1.33.13, 1.34.9 and 1.35.6 comes from running
-/// kubeadm. The data for 1.37 comes from its constants, its release notes and the image list of 1.37.1.
+/// The main source of this table is kubeadm's code for each Kubernetes minor version: constants.go, images.go and phases/etcd/local.go. For
+/// Kubernetes 1.16 and newer, the image tags of each patch release come from minikube's constants_kubeadm_images.go. For 1.13 to 1.15, they
+/// come from the output of <c>kubeadm config images list</c>. For 1.17 to 1.36, the tests also have files that real kubeadm releases
+/// generated. The values for 1.33.13, 1.34.9 and 1.35.6 come from running kubeadm. The values for 1.37 come from kubeadm's constants, the
+/// release notes and the image list of 1.37.1.
 /// </remarks>
 internal static class KubernetesReleases
 {
@@ -75,9 +76,10 @@ internal static class KubernetesReleases
     /// </summary>
     public static string NewestVersion { get; } = All.Last(release => release.IsCompared).Newest.ToString();
 
-    /// <summary>Returns the known Kubernetes release for a Kubernetes version.</summary>
-    /// <param name="imageTag">The etcd image tag that the user specified, or null. If a tag is specified, an unknown newer Kubernetes minor
-    /// version is accepted and treated like the newest known one. Topology validation warns in that case.</param>
+    /// <summary>Looks up a Kubernetes version in EtcdHa's table of Kubernetes releases.</summary>
+    /// <param name="imageTag">The etcd image tag that the user specified, or null. With a tag, this method also accepts a Kubernetes minor
+    /// version that is too new for the table. That version is treated like the newest version in the table, and topology validation warns
+    /// about it.</param>
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionUnsupported</c>: the Kubernetes version is not in <see cref="All"/>, so
     /// its etcd image is unknown.</exception>
     public static KubernetesRelease Find(KubernetesVersion version, string? imageTag = null) =>
@@ -135,9 +137,10 @@ internal static class KubernetesReleases
                 _ => [.. etcdTags],
             },
 
-            // The oldest external etcd version that kubeadm accepts, for each Kubernetes minor version. Each pair holds a Kubernetes patch
-            // number and the oldest accepted etcd version from that patch on. The etcd versions come from running the kubeadm releases on
-            // conda-forge. The patch numbers come from etcd_min_versions in kubesphere/kubekey.
+            // The oldest external etcd version that kubeadm accepts, for each Kubernetes minor version. Each pair is (Kubernetes patch
+            // number, oldest accepted etcd version), and applies to that patch release and later ones. The etcd versions were found by
+            // running the kubeadm binaries that conda-forge publishes. The patch numbers come from the etcd_min_versions setting of the
+            // kubesphere/kubekey project.
             MinimumExternalEtcd = minor switch
             {
                 <= 27 => [(0, new(3, 2, 18))],

@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// A released Kubernetes version. Major, minor and patch are all required, because kubeadm resolves a label such as <c>v1.36</c> or
-/// <c>stable-1</c> online (util/version.go), and the result can change over time.
+/// A released Kubernetes version, with its major, minor and patch number. Incomplete versions such as <c>v1.36</c> or <c>stable-1</c> are
+/// not allowed. kubeadm would look those up online (kubeadm: util/version.go), so the version that they refer to could change over time.
 /// </summary>
 internal readonly partial record struct KubernetesVersion(int Major, int Minor, int Patch)
 {

@@ -31,11 +31,12 @@ internal static class VersionGate
     ];
 
     /// <summary>
-    /// Checks that the topology's etcd image supports the flags and probes in the static pod manifest. The topology must already be
-    /// normalized.
+    /// Checks that the topology's etcd image supports the flags and probes in the static pod manifest. The caller must normalize the
+    /// topology before calling this method.
     /// </summary>
-    /// <exception cref="EtcdTopologyException"><c>ImageTagIncompatible</c>, <c>ExtraArgUnsupported</c> or
-    /// <c>ExtraArgAliasConflict</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>ImageTagIncompatible</c>: the image cannot run with the manifest.
+    /// <c>ExtraArgUnsupported</c>: an extra argument sets a flag that this etcd version does not have. <c>ExtraArgAliasConflict</c>: the
+    /// manifest would contain two names for the same flag.</exception>
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
         string tag = EtcdImage.TagOf(topology);

@@ -133,8 +133,8 @@ internal static partial class ArgumentRules
         }
     }
 
-    // Checks whether an extra etcd argument only repeats the value that kubeadm writes for that flag anyway. Such an argument is allowed,
-    // because hand-written kubeadm configurations often repeat these values.
+    // Checks whether an extra etcd argument sets a flag to the same value that kubeadm would write to the manifest by default. Such a
+    // redundant argument is allowed, because hand-written kubeadm configurations often contain one.
     private static bool MatchesManifestDefault(EtcdNameValue argument, EtcdTopology topology)
         => ManifestDefault(argument.Name, topology) is { } value && argument.Value == value;
 
@@ -220,8 +220,8 @@ internal static partial class ArgumentRules
     private static IEnumerable<string> ReplaceableFlags(EtcdTopology topology) => VersionGate.FlagsOf(topology).Append("snapshot-count");
 
     // Checks whether a value has a character that cannot be passed to etcd. Process arguments cannot contain NUL, and UTF-8 cannot encode
-    // an unpaired surrogate. kubeadm cannot write U+007F to U+009F, U+FFFE or U+FFFF to a manifest: go-yaml turns U+0085 into a space, and
-    // rejects the rest ("control characters are not allowed").
+    // an unpaired surrogate. In addition, kubeadm's YAML library cannot write U+007F to U+009F, U+FFFE or U+FFFF to a manifest. The library
+    // turns U+0085 into a space, and rejects the other characters with the error "control characters are not allowed".
     private static bool HasBadCharacter(string? value) =>
         value is null || value.EnumerateRunes().Any(r => r.Value is 0 or (>= 0x7F and <= 0x9F) or (>= 0xFFFD and <= 0xFFFF));
 

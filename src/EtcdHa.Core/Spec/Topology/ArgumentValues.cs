@@ -83,9 +83,9 @@ internal static class ArgumentValues
             ? number
             : null;
 
-    // Returns warnings for etcd flags that the topology's extra arguments set more than once. etcd uses only the last value of such a flag,
-    // except for feature-gates, whose values are merged (etcd: pkg/featuregate). Some kubeadm versions sort the values, so the last value
-    // in the manifest may not be the last value in the topology.
+    // Returns a warning for each etcd flag that appears more than once in the topology's extra arguments. etcd uses only the last value of
+    // a repeated flag. The exception is feature-gates, whose values etcd merges (see pkg/featuregate in etcd). Some kubeadm versions sort
+    // the values when they write the manifest, so etcd may not use the value that comes last in the topology.
     private static IEnumerable<string> Repeats(EtcdTopology topology)
     {
         bool areSorted = VersionGate.ShapeOf(topology).SortsExtraArgs;

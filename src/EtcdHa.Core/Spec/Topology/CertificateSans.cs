@@ -1,9 +1,9 @@
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Builds the lists <c>etcd.local.serverCertSANs</c> and <c>peerCertSANs</c>, without duplicates: the member's address (as in the kubeadm
-/// HA etcd guide), its DNS name, its own SANs, and then the topology's SANs. kubeadm adds the node name, localhost, 127.0.0.1 and ::1
-/// itself.
+/// Builds the SAN lists <c>etcd.local.serverCertSANs</c> and <c>peerCertSANs</c> for a member's kubeadm configuration. Each list starts
+/// with the member's address, as in the kubeadm HA etcd guide. The member's DNS name, the member's extra SANs and the topology's extra SANs
+/// follow. Duplicates are removed. The lists do not need the node name, localhost, 127.0.0.1 or ::1, because kubeadm adds those SANs.
 /// </summary>
 internal static class CertificateSans
 {

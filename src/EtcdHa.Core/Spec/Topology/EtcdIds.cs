@@ -7,9 +7,9 @@ using System.Text;
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Computes the member IDs and the cluster ID of a statically bootstrapped cluster before it exists (etcd:
-/// server/etcdserver/api/membership, NewMember and genID). The IDs of members that are added later cannot be computed, because their hash
-/// includes a timestamp.
+/// Computes the member IDs and the cluster ID that etcd will assign when it bootstraps a new cluster from a static member list. The ID of a
+/// member that joins later cannot be computed, because etcd derives that ID partly from the current time. The formulas come from etcd's
+/// NewMember and genID functions (server/etcdserver/api/membership).
 /// </summary>
 internal static class EtcdIds
 {
@@ -23,14 +23,17 @@ internal static class EtcdIds
     public static bool AreKnown(EtcdTopology topology) => topology is not { InitialClusterToken: null, IsTokenGenerated: true };
 
     /// <summary>
-    /// Checks whether the topology has its own initial-cluster-token, which makes its member IDs and cluster ID unique. With etcd's default
-    /// token, all clusters on the same addresses have the same IDs.
+    /// Checks whether the topology sets a custom initial-cluster-token. A custom token makes the member IDs and the cluster ID unique. With
+    /// etcd's default token, any two clusters that use the same addresses get the same IDs.
     /// </summary>
     public static bool AreUnique(EtcdTopology topology) => topology.InitialClusterToken is not (null or DefaultToken);
 
-    /// <summary>Computes a member ID: the first 8 bytes (big endian) of the SHA-1 of the sorted peer URLs and the token.</summary>
-    /// <param name="peerUrls">The member's peer URLs, as in <c>initial-cluster</c>.</param>
-    /// <param name="token">The cluster token, or null for etcd's default.</param>
+    /// <summary>
+    /// Computes a member ID as etcd does. The sorted peer URLs and the cluster token are concatenated and hashed with SHA-1. The ID is the
+    /// first 8 bytes of that hash, read as a big-endian number.
+    /// </summary>
+    /// <param name="peerUrls">The member's peer URLs, as they appear in <c>--initial-cluster</c>.</param>
+    /// <param name="token">The value of <c>--initial-cluster-token</c>, or null for etcd's default token.</param>
     public static ulong MemberId(IEnumerable<string> peerUrls, string? token)
     {
         string hashed = string.Concat(peerUrls.Order(StringComparer.Ordinal)) + (token ?? DefaultToken);

@@ -4,8 +4,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Builds a member's URLs and ports. Advertised URLs use the member's DNS name if it has one. Listen URLs always use the IP address (IPv6
-/// in brackets), because etcd requires that (<c>expected IP in URL for binding</c>).
+/// Builds a member's URLs and ports. Advertised URLs use the member's DNS name if the member has one. Listen URLs always use the IP
+/// address, with an IPv6 address in brackets. etcd rejects a DNS name in a listen URL with the error <c>expected IP in URL for binding</c>.
 /// </summary>
 internal static class EtcdUrls
 {
@@ -36,9 +36,10 @@ internal static class EtcdUrls
         "https://" + HostAndPort(member.Address, member.EffectivePeerPort(topology));
 
     /// <summary>
-    /// Returns the URL for metrics and the kubelet's probes. The default is <c>http://127.0.0.1:2381</c>, or <c>http://[::1]:2381</c> for
-    /// an IPv6 member, without TLS. If extra arguments set <c>listen-metrics-urls</c>, the result is the first URL of the last such
-    /// argument, which kubeadm uses for the probes.
+    /// Returns the URL at which a member serves its metrics and answers the kubelet's probes. The default is <c>http://127.0.0.1:2381</c>,
+    /// or <c>http://[::1]:2381</c> for an IPv6 member. The extra etcd argument <c>listen-metrics-urls</c> overrides the default. If that
+    /// argument lists several URLs, the first URL is returned, because kubeadm uses that URL for the probes. If the argument is given more
+    /// than once, its last occurrence is used.
     /// </summary>
     public static string MetricsUrl(this EtcdMember member, EtcdTopology topology)
         => member.ExtraValue(topology, EtcdFlags.ListenMetricsUrls)?.Split(',')[0] ?? DefaultMetricsUrl(member, topology);

@@ -42,8 +42,9 @@ internal static class IpLiteral
     public static string Canonical(string text) => TryParse(text, out IPAddress address) ? Format(address) : text;
 
     /// <summary>
-    /// Parses an address as kubeadm does (k8s.io/utils ParseIPSloppy): four decimal numbers with optional leading zeros, or IPv6 without
-    /// zone and brackets. An IPv4-mapped IPv6 address becomes IPv4. Returns null if the text is not an address.
+    /// Parses an IP address as kubeadm does (k8s.io/utils ParseIPSloppy). An IPv4 address is four decimal numbers, which may have leading
+    /// zeros. An IPv6 address must not have a zone or brackets. An IPv4-mapped IPv6 address is converted to IPv4. Returns null if the text
+    /// is not an IP address.
     /// </summary>
     public static IPAddress? ParseSloppy(string text)
     {

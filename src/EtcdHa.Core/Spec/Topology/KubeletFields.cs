@@ -65,8 +65,8 @@ internal static partial class KubeletFields
     }
 
     /// <summary>
-    /// Returns the fields of the KubeletConfiguration for an etcd host. The fields from the kubeadm HA etcd guide come first, in the same
-    /// order as in that guide. The user's own kubelet settings follow.
+    /// Returns the fields of the KubeletConfiguration for an etcd host. The result starts with the fields that the kubeadm HA etcd guide
+    /// sets, in the guide's order. The user's own kubelet settings come after those fields.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>KubeletSettingInvalid</c>, <c>KubeletSettingReserved</c>.</exception>
     public static JsonObject Configuration(string cgroupDriver, string runtimeEndpoint, string manifestDirectory, string? settings)

@@ -36,8 +36,8 @@ internal static class ListenerRules
         }
     }
 
-    // Returns whether a MetricsPort setting moves the member's metrics away from kubeadm's default port. The setting can be on the member
-    // or on the topology. The topology's setting is ignored if the member has its own listen-metrics-urls argument.
+    // Checks whether a MetricsPort setting gives the member a metrics port other than kubeadm's default. Both the member and the topology
+    // can set MetricsPort. The topology's MetricsPort is ignored if the member has its own listen-metrics-urls argument.
     private static bool MovesMetrics(EtcdMember member, EtcdTopology topology)
     {
         bool hasOwn = member.ExtraArgs.Any(a => a.Name == EtcdFlags.ListenMetricsUrls);

@@ -3,9 +3,9 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Builds the extra etcd arguments of a member. The list starts with the seven arguments that the kubeadm HA etcd guide sets, followed by
-/// the user's arguments from the topology and the member. Both the kubeadm configuration and the static pod manifest are generated from
-/// this list, so those two files always agree.
+/// Builds the list of a member's extra etcd arguments. The list starts with the seven arguments that the kubeadm HA etcd guide sets. Next
+/// come the user's arguments for the whole topology and for this member. Both the kubeadm configuration and the static pod manifest are
+/// generated from this list, so those two files always agree.
 /// </summary>
 internal static class MemberArguments
 {
@@ -16,9 +16,9 @@ internal static class MemberArguments
     public const string InitialClusterToken = "initial-cluster-token";
 
     /// <summary>
-    /// Returns a copy of the topology that also has one member's extra etcd arguments and environment variables. A member's entry replaces
-    /// any topology entry of the same name. Keeping both entries would not work: kubeadm's API up to v1beta3 allows only one value per
-    /// name, and kubeadm 1.31 sorts duplicates by value, so the member's value might not take effect.
+    /// Returns a copy of the topology with one member's extra etcd arguments and environment variables merged in. If the member and the
+    /// topology set the same name, only the member's value is kept. If both values were kept, the member's value might not take effect. The
+    /// reason is that kubeadm's API up to v1beta3 allows only one value per name, and kubeadm 1.31 sorts duplicates by value.
     /// </summary>
     public static EtcdTopology For(this EtcdTopology topology, EtcdMember member) => topology with
     {

@@ -39,8 +39,8 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
            select (flag, url.Trim());
 
     /// <summary>
-    /// Returns the address and port that etcd listens on for a listen URL. Returns null if etcd would reject the URL, for example because
-    /// the URL has a path, or has a DNS name other than localhost.
+    /// Parses one of etcd's listen URLs into an IP address and a port. Returns null if etcd would reject the URL. For example, etcd rejects
+    /// a listen URL that has a path, or that has a DNS name other than localhost.
     /// </summary>
     public static MemberListener? Of(string flag, string url)
         => MemberUrl.Parse(url) is { } parsed && !url.EndsWith('/') && (parsed.IsAddress || parsed.Host == "localhost")

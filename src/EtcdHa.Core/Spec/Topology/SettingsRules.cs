@@ -94,9 +94,9 @@ internal static partial class SettingsRules
 
     private static void CheckPaths(EtcdTopology topology)
     {
-        // None of the three directories below may be inside another, for two reasons. The etcd pod mounts the etcd subfolder of the
-        // certificates directory as a separate volume from the data directory. The kubelet treats every file in the manifest directory as a
-        // pod manifest.
+        // None of the three directories below may be inside another. The data directory and the certificates directory must be separate,
+        // because the etcd pod mounts the data and the etcd certificates as separate volumes. The manifest directory must be separate,
+        // because the kubelet treats every file in it as a pod manifest.
         (string What, string Path)[] directories =
         [
             ("data directory", topology.DataDirectory),

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Spec.Topology;
 internal static class TopologyChanges
 {
     /// <summary>
-    /// Returns the user's topology, updated after a membership change. Only the changed member, the cluster ID, the initial-cluster-token
-    /// and the host of the CA key are updated.
+    /// Returns the user's topology, updated after a membership change. Only four things are updated: the entry of the changed member, the
+    /// cluster ID, the initial-cluster-token, and the setting that names the host that stores the CA key.
     /// </summary>
     /// <param name="file">The topology as stored in the user's topology file.</param>
     /// <param name="desired">The topology after the membership change, which supplies the new values.</param>

@@ -1,8 +1,9 @@
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Reads and writes a topology as one YAML file that can be kept in git. Fields use kubeadm's names where kubeadm has an equivalent.
-/// Reading is strict. kubeadm only warns about a misspelled field and ignores it, which often results in certificates with missing SANs.
+/// Reads and writes a topology as one YAML file that can be kept in git. A field has the same name as in kubeadm's configuration if kubeadm
+/// has an equivalent field. A misspelled field is an error. This is stricter than kubeadm, which warns about a misspelled field and ignores
+/// it, and then often issues certificates with missing SANs.
 /// </summary>
 internal static class TopologyFile
 {
@@ -10,8 +11,9 @@ internal static class TopologyFile
     public const string Kind = "EtcdTopology";
 
     /// <summary>
-    /// The value of <c>initialClusterToken</c> in a topology file that makes etcd run without <c>--initial-cluster-token</c>. Omitting the
-    /// field has a different effect: EtcdHa then generates a token (<see cref="EtcdTopology.IsTokenGenerated"/>).
+    /// The keyword that disables the token in the <c>initialClusterToken</c> field of a topology file. With this keyword, etcd runs without
+    /// <c>--initial-cluster-token</c>. If the field is omitted instead, EtcdHa generates a token (see
+    /// <see cref="EtcdTopology.IsTokenGenerated"/>).
     /// </summary>
     public const string NoToken = "none";
 
@@ -32,10 +34,12 @@ internal static class TopologyFile
     }
 
     /// <summary>
-    /// Parses a topology file and checks its structure and types. <see cref="TopologyRules.Validate"/> validates the values.
+    /// Parses a topology file, and checks its structure and the types of its fields. The fields' values are checked separately, by
+    /// <see cref="TopologyRules.Validate"/>.
     /// </summary>
-    /// <exception cref="EtcdTopologyException"><c>TopologyFile…</c>: the text is not YAML, or a field is unknown, misspelled, duplicated,
-    /// missing or of the wrong type. The error has the line and column, and its message shows them as <c>file(line,column)</c>.</exception>
+    /// <exception cref="EtcdTopologyException">The text is not YAML, or a field is unknown, misspelled, duplicated, missing or of the wrong
+    /// type. The error ID starts with <c>TopologyFile</c>. The error gives the position of the problem, and its message shows that position
+    /// as <c>file(line,column)</c>.</exception>
     public static EtcdTopology Read(string yaml, string fileName) => TopologyFileReader.Read(yaml, fileName);
 
     /// <summary>

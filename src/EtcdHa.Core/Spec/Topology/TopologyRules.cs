@@ -8,9 +8,9 @@ namespace EtcdHa.Core.Spec.Topology;
 internal sealed record ValidatedTopology(EtcdTopology Topology, IReadOnlyList<string> Warnings);
 
 /// <summary>
-/// Validates a topology. A valid topology yields a configuration that kubeadm accepts, a manifest with which etcd starts, and members that
-/// can reach each other. The rules are stricter than kubeadm's: they also reject settings that would fail later, such as expired
-/// certificates or paths outside the pod's volumes.
+/// Validates a topology. The rules ensure that kubeadm accepts the generated configuration, that etcd starts with the generated manifest,
+/// and that the members can reach each other. The rules are stricter than kubeadm's own validation. They also reject settings that would
+/// cause a failure later, such as a path outside the etcd pod's volumes.
 /// </summary>
 internal static partial class TopologyRules
 {
@@ -18,8 +18,8 @@ internal static partial class TopologyRules
     private const int MaxAdvisedMembers = 7;
 
     /// <summary>Validates and normalizes a topology.</summary>
-    /// <exception cref="EtcdTopologyException">The topology violates a rule. Each rule has its own error ID. The error's subject is the
-    /// member's name or the invalid value.</exception>
+    /// <exception cref="EtcdTopologyException">The topology violates a validation rule. Each rule has its own error ID. The exception's
+    /// Subject property is the name of the invalid member, or the invalid value.</exception>
     public static ValidatedTopology Validate(EtcdTopology topology)
     {
         if (topology.Members.Count == 0)
@@ -50,7 +50,7 @@ internal static partial class TopologyRules
     }
 
     /// <summary>
-    /// Validates the settings of a single member that do not depend on a topology, and normalizes the member's addresses.
+    /// Validates a single member and normalizes its addresses. Checks that need the rest of the topology are not run.
     /// </summary>
     /// <exception cref="EtcdTopologyException">A setting is invalid. The exception's Subject property is the member's name.</exception>
     public static EtcdMember ValidateMember(EtcdMember member)

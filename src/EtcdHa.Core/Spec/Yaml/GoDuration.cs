@@ -40,8 +40,8 @@ internal static partial class GoDuration
     }
 
     /// <summary>
-    /// Parses the same syntax as <c>time.ParseDuration</c>: any sequence of numbers, each with an optional fraction and a unit, up to Go's
-    /// limit of 292 years. The result is truncated to 100 ns ticks.
+    /// Parses a duration such as <c>1h30m</c>, with the same syntax as Go's <c>time.ParseDuration</c>. A duration is a sequence of numbers.
+    /// Each number has a unit and may have a fraction. As in Go, the maximum is 292 years. The result is truncated to a multiple of 100 ns.
     /// </summary>
     public static bool TryParse(string text, out TimeSpan value)
     {

@@ -21,8 +21,8 @@ internal sealed partial class YamlEditor
 
     /// <summary>Edits YAML text so that it has the desired content, and returns the edited text.</summary>
     /// <param name="text">The YAML text to edit. Its root is a mapping.</param>
-    /// <param name="before">The current content of the text, as a YAML tree. The tree may be normalized: it may spell a value differently
-    /// than the text does, and may omit default values that the text contains.</param>
+    /// <param name="before">The current content of the text, as a YAML tree. The tree may be normalized. For example, a value may be
+    /// written differently in the tree than in the text, and default values may be missing from the tree.</param>
     /// <param name="after">The desired content, as a YAML tree that is normalized in the same way as <paramref name="before"/>.</param>
     /// <exception cref="YamlTreeException">The text is not YAML, or its layout cannot be edited.</exception>
     public static string Apply(string text, YamlTree before, YamlTree after)
@@ -151,8 +151,9 @@ internal sealed partial class YamlEditor
         return true;
     }
 
-    // Matches the items of a YAML list before a change with the items after the change. For each item in "after", the result has the index
-    // of the matching item in "before", or -1 if the item is new. Matches never reorder items, so the returned indexes ascend.
+    // Finds which items of an old YAML list ("before") correspond to the items of the new list ("after"). For each new item, the returned
+    // array has the index of the corresponding old item, or -1 if there is none. Items are matched only in their existing order, so the
+    // indexes of the old items are ascending.
     private static int[] Match(IReadOnlyList<YamlTree> before, IReadOnlyList<YamlTree> after)
     {
         Func<YamlTree, YamlTree, bool>[] rules =

@@ -7,8 +7,8 @@ using System.Text.Json.Nodes;
 namespace EtcdHa.Core.Spec.Yaml;
 
 /// <summary>
-/// Writes block-style YAML line by line, with scalars formatted by <see cref="YamlText"/>. A field whose value is null is omitted. List
-/// items start in the same column as their key, so the fields of an item are indented by two columns.
+/// Writes block-style YAML line by line. <see cref="YamlText"/> formats the scalar values. A field whose value is null is omitted. The dash
+/// of a list item is in the same column as the list's key, so the item's fields are indented by two columns.
 /// </summary>
 internal sealed class YamlLines
 {

@@ -27,7 +27,8 @@ internal static partial class YamlNumber
     }
 
     // Checks whether a YAML scalar is a hexadecimal (0x), octal (0o) or binary (0b) integer. The value must fit in 64 bits, or in 63 bits
-    // if it has a sign. As in the go-yaml library, the sign of a binary integer may also follow the 0b prefix.
+    // if it has a plus or minus sign. A binary integer may also have its sign after the prefix, as in 0b-101, because the go-yaml library
+    // accepts that form.
     private static bool IsPrefixedInteger(string plain)
     {
         Match match = PrefixedInteger().Match(plain);

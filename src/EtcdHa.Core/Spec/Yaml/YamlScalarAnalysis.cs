@@ -5,8 +5,9 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Spec.Yaml;
 
 /// <summary>
-/// Determines which YAML scalar styles can represent a string, by the rules of go-yaml v2 (<c>sigs.k8s.io/yaml</c>), which kubeadm uses. If
-/// go-yaml reads a plain scalar as a string, so does every YAML 1.1 and 1.2 parser.
+/// Determines which YAML scalar styles (plain, single-quoted or block) can represent a string. The rules are those of go-yaml v2
+/// (<c>sigs.k8s.io/yaml</c>), the YAML library that kubeadm uses. The rules are also safe for other parsers: if go-yaml reads an unquoted
+/// value as a string, every YAML 1.1 and 1.2 parser does too.
 /// </summary>
 internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bool SingleQuotedAllowed, bool BlockAllowed)
 {

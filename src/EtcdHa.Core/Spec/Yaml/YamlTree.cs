@@ -145,8 +145,9 @@ internal abstract record YamlTree(int Line, int Column)
             bool isMerge = anchors is not null && key is { Value: "<<", IsPlain: true };
             foreach ((YamlScalar Key, YamlTree Value) entry in isMerge ? Merged(value) : [(key, value)])
             {
-                // Handle duplicate keys in a YAML mapping as kubeadm does. If either duplicate comes from a YAML merge (<<), the later one
-                // replaces the earlier one. If neither comes from a merge, keep both, so that the duplicate can be reported as an error.
+                // Handle a key that appears twice in a YAML mapping as kubeadm does. If either entry comes from a YAML merge key (<<), the
+                // later entry replaces the earlier entry. If neither entry comes from a merge key, keep both entries, so that the duplicate
+                // key can be reported as an error.
                 string name = entry.Key.Value;
                 if (merged.Remove(name) || isMerge)
                 {

@@ -18,8 +18,8 @@ internal static class HostProcesses
         """;
 
     /// <summary>
-    /// Defines the shell function <c>marked</c>. The function prints the IDs of the processes that belong to root or the SSH login user and
-    /// have one of the given words in their command line.
+    /// Defines the shell function <c>marked</c>, which prints the ID of each process whose command line contains one of the given words.
+    /// Only processes of root or of the SSH login user are included.
     /// </summary>
     /// <param name="markers">The words to search for. They may contain only letters, digits and hyphens. In the grep pattern, the first
     /// character of each word is put in brackets, so that grep does not match its own command line.</param>

@@ -15,16 +15,18 @@ internal interface ISshTransport : IAsyncDisposable
     /// </summary>
     bool SupportsDialogue => false;
 
-    /// <summary>Runs one command through the user's login shell, without a terminal.</summary>
+    /// <summary>Runs one command on the host through the SSH user's login shell, without a terminal.</summary>
     /// <param name="command">The command line. It is visible in the host's process list, so it must not contain a secret.</param>
-    /// <param name="cancellationToken">Ends the wait within 2 seconds and sends SIGTERM to the command. sshd does not deliver the signal
-    /// through sudo or, before OpenSSH 9.8, to a root login.</param>
+    /// <param name="cancellationToken">On cancellation, the method returns within 2 seconds and asks sshd to send SIGTERM to the command.
+    /// The signal does not reach a command that runs under sudo. Before OpenSSH 9.8, the signal is also not delivered if the SSH user is
+    /// root.</param>
     /// <exception cref="EtcdSshException">The connection was lost.</exception>
     Task<SshExecResult> ExecuteAsync(string command, ReadOnlyMemory<byte> standardInput, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Runs a long-lived remote command that reads requests from standard input and writes each answer to standard output. The command is
-    /// ended, by closing its standard input, when another remote command needs its SSH session.
+    /// Runs a long-lived remote command that reads requests from standard input and writes each answer to standard output. The command
+    /// occupies one SSH session. If another remote command needs that session, the long-lived command is ended by closing its standard
+    /// input.
     /// </summary>
     /// <returns>The command's exit status, and any output that the command wrote after the last request.</returns>
     Task<SshExecResult> ExecuteDialogueAsync(string command, SshDialogue dialogue, CancellationToken cancellationToken)
@@ -34,8 +36,8 @@ internal interface ISshTransport : IAsyncDisposable
     /// Opens a TCP connection that is tunneled through the SSH host (a direct-tcpip channel). No listening port is opened on the
     /// workstation.
     /// </summary>
-    /// <exception cref="EtcdSshException">The host could not connect, and the error includes its reason: <c>SshJumpForwardingRefused</c>,
-    /// <c>SshUnreachableFromJumpHost</c>, <c>SshJumpChannelRefused</c>; or <c>SshConnectionLost</c>.</exception>
+    /// <exception cref="EtcdSshException"><c>SshJumpForwardingRefused</c>, <c>SshUnreachableFromJumpHost</c>, <c>SshJumpChannelRefused</c>:
+    /// the SSH host could not open the TCP connection. <c>SshConnectionLost</c>: the SSH connection was lost.</exception>
     Task<Stream> ConnectAsync(string host, int port, CancellationToken cancellationToken);
 }
 

@@ -1,10 +1,10 @@
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// The policy for retrying an operation after its SSH connection drops. Use this policy only for operations that are safe to repeat:
-/// inspections, and file copies that upload all files before moving any into place. The following failures are never retried, because a
-/// retry would not help or could do harm: a rejected host key, login or password; a sudo failure; a timeout; and a script whose outcome is
-/// unknown.
+/// The policy for retrying an operation after its SSH connection drops. Use this policy only for operations that are safe to repeat.
+/// Inspections are safe to repeat. A file copy is safe to repeat if it uploads all files before it moves any of them into place. Some
+/// failures are never retried, because a retry would not help or could do harm. These are a rejected host key, a rejected login or
+/// password, a sudo failure, a timeout, and a script whose outcome is unknown.
 /// </summary>
 /// <param name="Delays">The delay before each retry; empty for a single attempt.</param>
 internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)

@@ -26,9 +26,8 @@ internal sealed record RemoteOutput(string Host, string Step, int ExitCode, Read
         : throw new EtcdHostException(EtcdError.RemoteCommandFailed, Host, Step, ExitCode, LastErrorLines) { Subject = Host };
 
     /// <summary>Throws if a script that writes files did not complete.</summary>
-    /// <exception cref="EtcdHostException">
-    /// <c>HostDiskFull</c>, <c>HostFileSystemReadOnly</c>, <c>HostFileSystemMismatch</c>, or <c>RemoteCommandFailed</c> for anything else.
-    /// </exception>
+    /// <exception cref="EtcdHostException">The error is <c>HostDiskFull</c>, <c>HostFileSystemReadOnly</c> or <c>HostFileSystemMismatch</c>
+    /// if the cause of the failure is recognized. If the cause is not recognized, the error is <c>RemoteCommandFailed</c>.</exception>
     public void ThrowIfNotWritten()
     {
         // Searching the script's error output for English text is reliable, because all scripts run with LC_ALL=C.

@@ -20,8 +20,8 @@ internal sealed record RemoteScript(string Step, string Text)
     public IReadOnlyList<ReadOnlyMemory<byte>> Inputs { get; init; } = [];
 
     /// <summary>
-    /// Whether a program in the script reads the script's input data (<see cref="Inputs"/>) directly from file descriptor 3. If true, the
-    /// remote shell is not reused for another script, because the program might consume that script's input too.
+    /// Whether the script starts a program that reads <see cref="Inputs"/> directly from file descriptor 3. If true, the script gets its
+    /// own remote shell. In a shared shell, the program might also consume input that is meant for the next script.
     /// </summary>
     public bool ReadsInputItself { get; init; }
 

@@ -3,11 +3,14 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>Runs scripts on a host as the login user or as root, regardless of the login shell and of any text that it prints.</summary>
-/// <param name="transport">The open connection. This class does not dispose of it.</param>
-/// <param name="sudo">How scripts become root; null to use <c>sudo -n</c> unless the login user is root.</param>
-/// <param name="markerSource">Creates a marker: a unique word of letters and digits that identifies one script's process and delimits its
-/// output. Null uses 128 random bits.</param>
+/// <summary>
+/// Runs scripts on a host as the SSH user or as root. The scripts work with any login shell, and text that the login shell prints does not
+/// affect their output.
+/// </summary>
+/// <param name="transport">The open SSH connection. This class does not dispose of it.</param>
+/// <param name="sudo">The sudo settings for scripts that run as root. If null, <c>sudo -n</c> is used, unless the SSH user is root.</param>
+/// <param name="markerSource">A function that creates a unique marker of letters and digits for each script. The marker identifies the
+/// script's process and delimits the script's output. If null, each marker is made from 128 random bits.</param>
 internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSudo? sudo = null, Func<string>? markerSource = null)
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMilliseconds(700);
@@ -28,16 +31,17 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     internal IReadOnlyCollection<string> OrphanedMarkers => _lost;
 
     /// <summary>Runs a script on the host.</summary>
-    /// <param name="cancellationToken">Stops the script with SIGTERM within 2 seconds. Pass no token for a script that must not be
-    /// interrupted.</param>
+    /// <param name="cancellationToken">When this token is cancelled, the script is stopped with SIGTERM within 2 seconds. Pass no token if
+    /// the script must not be interrupted.</param>
     /// <returns>The script's exit code and output. A non-zero exit code does not cause an exception.</returns>
-    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
-    /// <exception cref="EtcdSshException"><c>SshConnectionLost</c>: the result of the script is unknown.</exception>
-    /// <exception cref="EtcdSudoException">
-    /// <c>SudoPasswordRequired</c>, <c>SudoPasswordIncorrect</c>, <c>SudoAccountRejected</c>, <c>SudoTerminalRequired</c>,
-    /// <c>SudoNotAllowed</c>, <c>SudoDisabled</c>, <c>SudoNotFound</c>, <c>SudoFailed</c>: nothing ran.
-    /// </exception>
-    /// <exception cref="EtcdHostException"><c>RemoteShellUnavailable</c>, <c>RemoteToolNotFound</c>, <c>RemoteScriptKilled</c>.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>: the script timed out.</exception>
+    /// <exception cref="EtcdSshException"><c>SshConnectionLost</c>: the connection was lost, so the result of the script is
+    /// unknown.</exception>
+    /// <exception cref="EtcdSudoException">sudo failed, so the script did not run. The error is <c>SudoPasswordRequired</c>,
+    /// <c>SudoPasswordIncorrect</c>, <c>SudoAccountRejected</c>, <c>SudoTerminalRequired</c>, <c>SudoNotAllowed</c>, <c>SudoDisabled</c>,
+    /// <c>SudoNotFound</c> or <c>SudoFailed</c>.</exception>
+    /// <exception cref="EtcdHostException">The host has no usable shell (<c>RemoteShellUnavailable</c>), a required program is missing
+    /// (<c>RemoteToolNotFound</c>), or the script was killed (<c>RemoteScriptKilled</c>).</exception>
     public async Task<RemoteOutput> RunAsync(RemoteScript script, CancellationToken cancellationToken)
     {
         string marker = _markerSource();
@@ -109,8 +113,9 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     // password is not sent to the host a second time.
     private bool CanStopAsRoot => !_sudo.SendsPassword || _sudo.IsVerified;
 
-    // Sends a stop signal to the given remote scripts, if the SSH connection still works. This method waits only briefly, because a cmdlet
-    // must end within 2 seconds of Ctrl+C. If sudo takes longer to check the password, the signal is still sent in the background.
+    // Sends a stop signal to the given remote scripts, if the SSH connection still works. This method waits only briefly for the signal to
+    // be sent, because a cmdlet must end within 2 seconds of Ctrl+C. If sudo is still checking the password when that wait ends, the method
+    // returns, and the signal is sent in the background.
     private async Task StopAsync(string[] markers, bool asRoot, string then)
     {
         string stop = RemoteShellProtocol.StopScript(markers);

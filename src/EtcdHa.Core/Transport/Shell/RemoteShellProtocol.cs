@@ -27,8 +27,9 @@ internal static class RemoteShellProtocol
     public const int NotRoot = 123;
 
     /// <summary>
-    /// The last word of the custom password prompt that EtcdHa tells sudo to print. EtcdHa watches for this prompt, because sudo repeats it
-    /// after a wrong password. The prompt ends with a newline, so that EtcdHa receives it immediately as a complete line.
+    /// The last word of the custom password prompt that EtcdHa configures for sudo. EtcdHa watches for this prompt to detect a wrong
+    /// password, because sudo then prints the prompt a second time. The prompt ends with a newline, so that EtcdHa receives it immediately
+    /// as a complete line.
     /// </summary>
     public const string Prompt = " asks";
 
@@ -36,10 +37,10 @@ internal static class RemoteShellProtocol
     // consumes a pipe one byte at a time, so the remaining input lines stay available to that script.
     private const string ReadFrame = """'read -r frame && eval "$(printf %s "$frame" | base64 -d)"'""";
 
-    // The shell command that sudo runs as root to start a script. It connects the script directly to the SSH session's stdin, stdout and
-    // stderr, bypassing sudo. The bypass is needed because these streams may contain private keys, and sudo can log them (sudoers(5),
-    // log_input and log_output). The shell that called sudo keeps the three streams open as descriptors 3, 4 and 5, and this command opens
-    // them through /proc.
+    // The shell command that sudo runs as root to start a script. The command connects the script directly to the SSH session's stdin,
+    // stdout and stderr, so that this data does not pass through sudo. The data may contain private keys, which sudo could write to its log
+    // (see log_input and log_output in sudoers(5)). To make the direct connection possible, the shell that called sudo keeps the three
+    // streams open as descriptors 3, 4 and 5. This command opens those descriptors through /proc.
     private const string Enter =
         $$"""'[ -r "/proc/$2/fd/3" ] || { echo "{{ProcInputUnavailable}}" >&2; exit 1; }; """
         + """echo "$1 began"; exec sh -c "$0" "$1" <"/proc/$2/fd/3" >"/proc/$2/fd/4" 2>"/proc/$2/fd/5" 3<&- 4>&- 5>&-'""";
@@ -47,9 +48,9 @@ internal static class RemoteShellProtocol
     private const string ViaSudo = """exec 3<&0 4>&1 5>&2; sudo -n env LC_ALL=C sh -c "$1" "$0" "$2" "$$" </dev/null >/dev/null; exit""";
 
     // A shell loop that lets one root shell run several scripts. Each script runs in its own process, with the script's unique ID as an
-    // argument. If a script leaves some of its input lines unread, the loop discards them and never executes them. The loop exits if it
-    // receives an incomplete script. It also exits, without running the script, if a script arrives five seconds or more after the first
-    // one.
+    // argument. If a script leaves some of its input lines unread, the loop discards those lines instead of executing them. The loop exits
+    // if it receives an incomplete script. The loop accepts scripts for only five seconds, counted from the arrival of the first script. If
+    // a script arrives later, the loop exits without running that script.
     private const string Turns = PosixShell.Uptime + $$"""
         began=
         while read -r turn; do
@@ -64,11 +65,11 @@ internal static class RemoteShellProtocol
         """;
 
     /// <summary>
-    /// Returns the SSH command line that runs a script sent on standard input. The command line contains the script's unique ID
-    /// (<paramref name="marker"/>), so that <see cref="StopScript"/> can find the script's process. The command line must work in sh, bash,
-    /// zsh, fish and csh, so it uses single quotes and has no backslash, newline or exclamation mark. If the SSH user is root, sudo is not
-    /// called and need not be installed. If sudo needs a password, the command line does not call sudo; the wrapper script
-    /// <see cref="SudoFrame"/> does.
+    /// Returns the SSH command line that runs a script. The script itself is sent on standard input. The command line contains the script's
+    /// unique ID (<paramref name="marker"/>), so that <see cref="StopScript"/> can find the script's process. The command line must work in
+    /// sh, bash, zsh, fish and csh. It therefore uses single quotes and has no backslash, newline or exclamation mark. If the SSH user is
+    /// root, sudo is not called and need not be installed. If sudo needs a password, sudo is called by the wrapper script
+    /// <see cref="SudoFrame"/> instead of by this command line.
     /// </summary>
     /// <param name="sudo">How to become root; null to run as the login user.</param>
     public static string Command(RemoteSudo? sudo, string marker)
@@ -81,13 +82,13 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>
-    /// Returns a shell script that stops running EtcdHa scripts on the host. It finds each script by the unique ID (marker) in that
-    /// script's command line. The script's process group gets SIGTERM, followed by SIGKILL ten seconds later. SIGKILL is not sent to a
-    /// script that ignores SIGTERM, because such a script is in a critical section and will exit by itself.
+    /// Returns a shell script that terminates the given EtcdHa scripts on the host. Each EtcdHa script is found by the unique ID (marker)
+    /// in its command line. Its process group gets SIGTERM, followed by SIGKILL ten seconds later. If an EtcdHa script ignores SIGTERM, it
+    /// does not get SIGKILL, because such a script is in a critical section and will exit by itself.
     /// </summary>
     /// <remarks>
-    /// The signal requests of the SSH protocol cannot be used instead, because sshd does not deliver them to root processes under sudo.
-    /// Before OpenSSH 9.8, sshd does not deliver them to a root login either.
+    /// The SSH protocol has its own way to send signals, but sshd does not deliver those signals to processes that run as root under sudo.
+    /// Before OpenSSH 9.8, sshd does not deliver them in sessions that logged in as root either.
     /// </remarks>
     /// <param name="wait">Whether to wait up to three seconds for the processes to clean up and exit.</param>
     public static string StopScript(IEnumerable<string> markers, bool wait = false) => HostProcesses.MarkedFunction(markers) + $$"""
@@ -115,8 +116,9 @@ internal static class RemoteShellProtocol
     /// <summary>Encodes a script and its inputs as base64 lines for the standard input of an SSH command.</summary>
     /// <param name="marker">A random word of letters and digits that identifies this execution of the script.</param>
     /// <param name="passwordLine">The sudo password with a trailing newline; null if no password is needed.</param>
-    /// <returns>One line for the wrapper script (<see cref="Frame"/>), one for the script itself, and one per input. If there is a
-    /// password, two more lines come first: the wrapper that calls sudo (<see cref="SudoFrame"/>) and the password.</returns>
+    /// <returns>The base64 lines. They contain the wrapper script (<see cref="Frame"/>), then the script itself, and then each of the
+    /// script's inputs. If a sudo password is needed, two extra lines come first. They contain the script that calls sudo
+    /// (<see cref="SudoFrame"/>) and the password.</returns>
     public static byte[] Encode(RemoteScript script, string marker, byte[]? passwordLine = null)
     {
         ReadOnlyMemory<byte>[] sudo = passwordLine is null ? [] : [Encoding.UTF8.GetBytes(SudoFrame(marker)), passwordLine];
@@ -124,10 +126,11 @@ internal static class RemoteShellProtocol
     }
 
     /// <summary>
-    /// Encodes a script as input for a reusable root shell (<see cref="RootShell"/>). The script is enclosed between two lines that contain
-    /// its unique ID (marker).
+    /// Encodes a script as input for a root shell that runs several scripts in a row (<see cref="RootShell"/>). A line with the script's
+    /// unique ID (marker) is added before and after the script.
     /// </summary>
-    /// <param name="isFirst">Whether this is the shell's first script. If so, the loop that reads and runs scripts is sent first.</param>
+    /// <param name="isFirst">Whether this is the first script for that shell. If so, the result starts with the code of the shell loop that
+    /// reads and runs the scripts.</param>
     public static byte[] EncodeTurn(RemoteScript script, string marker, bool isFirst)
     {
         ReadOnlyMemory<byte>[] opening = isFirst ? [Encoding.UTF8.GetBytes(Turns)] : [];
@@ -198,9 +201,9 @@ internal static class RemoteShellProtocol
     // Returns a wrapper script that reads EtcdHa's actual script from standard input and runs it on the host.
     // The wrapper moves standard input to descriptor 3, so that programs in the script cannot consume the remaining input lines.
     // The script runs in a subshell, so `exit`, a syntax error or `set -e` ends only the script and not the wrapper.
-    // The script arrives as one long line, which the shell's `read` command reads slowly. For speed, dd reads the bytes that have already
-    // arrived, and `read` gets only the rest. Short scripts are read without dd, because the dd of old uutils coreutils reads too many
-    // bytes if the block size is below 8 KiB.
+    // The script arrives as one long line, and the shell's `read` command is slow on long lines. The wrapper therefore uses dd to read the
+    // part of the line that has already arrived, and uses `read` only for the remainder. Short scripts are read without dd, because dd in
+    // old versions of uutils coreutils reads too many bytes if the block size is below 8 KiB.
     private static string Frame(string marker, int length) => $$"""
         umask 077
         LC_ALL=C; export LC_ALL
@@ -227,9 +230,10 @@ internal static class RemoteShellProtocol
 
     // Returns a wrapper script that runs EtcdHa's actual script as root, for hosts on which sudo needs a password.
     // sudo reads the password from a separate pipe. The password therefore never reaches the actual script, even if sudo does not prompt.
-    // If the password is wrong, sudo prompts again. The wrapper then kills sudo, which an unprivileged user may do during the prompt. The
-    // wrapper does not simply close the pipe, because pam_faillock would count that as a second failed login.
-    // sudo's own messages are forwarded only if the actual script never started, so that they do not mix with the script's output.
+    // If the password is wrong, sudo prompts again, and the wrapper kills sudo. An unprivileged user is allowed to kill sudo while sudo
+    // waits for a password. The wrapper does not simply close the password pipe, because pam_faillock would count that as a second failed
+    // login.
+    // The wrapper forwards sudo's own messages only if the actual script never started. This keeps them out of the script's output.
     private static string SudoFrame(string marker) => $$"""
         umask 077
         PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin; export PATH

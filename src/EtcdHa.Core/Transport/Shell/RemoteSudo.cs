@@ -3,9 +3,9 @@ using System.Text;
 
 namespace EtcdHa.Core.Transport.Shell;
 
-/// <summary>The sudo settings of one host, and whether sudo has worked there so far.</summary>
-/// <param name="password">The sudo password; null if there is none. The password is copied only into the send buffer, which is zeroed
-/// afterwards.</param>
+/// <summary>The sudo settings of one host, and whether sudo has worked on that host so far.</summary>
+/// <param name="password">The sudo password; null if there is none. The plain text is copied only into the buffer that is sent to sudo.
+/// That buffer is overwritten with zeros afterwards.</param>
 internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureString? password = null)
 {
     // sudo's limit for a password (SUDO_CONV_REPL_MAX), including the terminator.
@@ -54,9 +54,9 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
         }
     }
 
-    /// <summary>Returns the password in the form that sudo reads: UTF-8 with a trailing newline.</summary>
-    /// <returns>A buffer that the caller zeroes.</returns>
-    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>.</exception>
+    /// <summary>Returns the sudo password in the form that sudo reads: UTF-8 with a trailing newline.</summary>
+    /// <returns>A buffer with the password. The caller must overwrite the buffer with zeros after use.</returns>
+    /// <exception cref="EtcdSudoException"><c>SudoPasswordMissing</c>: no sudo password was given.</exception>
     internal byte[] PasswordLine(string host)
     {
         if (password is null)

@@ -4,9 +4,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// A root shell on a host that is reused for several scripts. Reuse saves time, because starting an SSH channel, a login shell and sudo
-/// takes longer than running most scripts. The shell exits when it has been idle for one second, or when a script is cancelled. The shell
-/// accepts new scripts only in the first five seconds after it starts.
+/// A root shell that stays open on a host to run several scripts. Reusing the shell saves time, because most scripts take less time than
+/// starting an SSH channel, a login shell and sudo. The shell exits when it has been idle for one second, or when a script is cancelled.
+/// The shell accepts new scripts only in the first five seconds after it starts.
 /// </summary>
 /// <param name="marker">A unique string that identifies the shell's first script. The same string identifies the shell's process on the
 /// host.</param>
@@ -28,8 +28,9 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     public string Marker => marker;
 
     /// <summary>
-    /// Whether EtcdHa closed this root shell because part of the first script's output had not arrived after a one-second wait. This
-    /// happens if the SSH user's login shell discards standard error, or holds back all output until the SSH command exits.
+    /// Whether EtcdHa closed this root shell because output was delayed. EtcdHa waits one second for missing output from the first script
+    /// that runs in the shell. Output can be missing if the SSH user's login shell discards standard error, or buffers all output until the
+    /// SSH command exits.
     /// </summary>
     public bool WasLate { get; private set; }
 

@@ -8,23 +8,26 @@ namespace EtcdHa.Commands;
 
 /// <summary>Creates a verified backup of a running cluster: a snapshot and the configuration that a restore needs.</summary>
 /// <remarks>
-/// <para>The cmdlet downloads a snapshot from the leader, or from the member that -Member names. If the download fails, it tries the next
-/// member. It verifies the whole file and compares its hash with the members' hash of the same revision. Nothing on the hosts is
-/// changed.</para>
-/// <para>The file has the format of etcdctl snapshot save, so etcdctl and etcdutl snapshot restore accept it.</para>
-/// <para>The folder NAME.cluster is written next to NAME.db. It contains the topology, the CA certificate, each member's manifest from its
-/// host, the images with their digests, and the member list. A backup is written completely or not at all.</para>
-/// <para>The folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and securely.</para>
-/// <para>A backup contains every secret of the cluster. Only your user can read its files. Use Protect-EtcdSnapshot to encrypt it before
-/// you copy it elsewhere.</para>
-/// <para>If the cluster has no quorum, the cmdlet still creates the backup and warns you, because an isolated member can have outdated
-/// data.</para>
+/// <para>The cmdlet downloads a snapshot from the leader, or from the member that you specify with -Member. If the download fails, the
+/// cmdlet tries another member. The cmdlet verifies the whole snapshot file. It also compares the hash of the snapshot's data with the hash
+/// that the members compute for the same revision. Nothing on the hosts is changed.</para>
+/// <para>The snapshot file has the same format as a file from "etcdctl snapshot save". You can therefore also restore it with etcdctl or
+/// etcdutl.</para>
+/// <para>A backup consists of the snapshot file NAME.db and a folder NAME.cluster next to that file. The folder contains the topology, the
+/// CA certificate, each member's static pod manifest, the names and digests of the container images, and the member list. A backup is
+/// written completely or not at all.</para>
+/// <para>The NAME.cluster folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and
+/// securely.</para>
+/// <para>The snapshot contains every secret of the cluster. Only your user account can read the backup files. Use Protect-EtcdSnapshot to
+/// encrypt the snapshot before you copy it elsewhere.</para>
+/// <para>If the cluster has no quorum, the cmdlet still creates the backup. It also writes a warning, because a member that is isolated
+/// from the other members can have outdated data.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
 /// <summary>Back up a cluster</summary>
 /// <code>$topology | Backup-EtcdCluster -Path ./backups</code>
-/// <para>The file name contains the cluster, the time and the revision.</para>
+/// <para>The name of the snapshot file contains the cluster name, the time of the backup and the etcd revision.</para>
 /// </example>
 /// <example>
 /// <summary>Encrypt a backup and copy it to another host</summary>
@@ -63,8 +66,8 @@ public sealed class BackupEtcdClusterCommand : ClusterCommand
     public string Path { get; set; } = "";
 
     /// <summary>
-    /// A script block or program that copies the finished backup elsewhere. Its argument is the path of the snapshot. The copy counts as
-    /// failed if the command throws or a program exits with a nonzero code.
+    /// A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot
+    /// file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.
     /// </summary>
     [Parameter, ValidateNotNull]
     public object? CopyCommand { get; set; }

@@ -8,18 +8,19 @@ namespace EtcdHa.Commands;
 
 /// <summary>Downloads the newest scheduled backups from the hosts and verifies them.</summary>
 /// <remarks>
-/// <para>The hosts create these backups after you run Register-EtcdBackupSchedule. The cmdlet verifies each file and compares its hash with
-/// the members' hash, if they still have that revision. It also saves the current configuration of the hosts next to the snapshot.</para>
-/// <para>The result is the same kind of backup that Backup-EtcdCluster creates. You can use it with Get-EtcdBackup, Remove-EtcdBackup and
-/// Protect-EtcdSnapshot.</para>
-/// <para>etcd does not need to be running, so you can use this cmdlet to get the data of a stopped cluster. A backup that is already in the
-/// folder is returned but not downloaded again. Nothing on the hosts is changed.</para>
+/// <para>The hosts create scheduled backups after you run Register-EtcdBackupSchedule. The cmdlet verifies each downloaded snapshot. If the
+/// members still have the snapshot's etcd revision, the cmdlet also checks that their data at that revision has the same hash as the
+/// snapshot's data. The current configuration of the hosts is saved next to the snapshot.</para>
+/// <para>A downloaded backup has the same format as a backup from Backup-EtcdCluster. You can use it with Get-EtcdBackup, Remove-EtcdBackup
+/// and Protect-EtcdSnapshot.</para>
+/// <para>etcd does not need to be running, so you can use this cmdlet to get the data of a stopped cluster. If a backup is already in the
+/// destination folder, the cmdlet returns that backup without downloading it again. Nothing on the hosts is changed.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
 /// <summary>Download the newest backup</summary>
 /// <code>$topology | Copy-EtcdBackup ./backups</code>
-/// <para>Use this in a scheduled task. Later runs download only new backups.</para>
+/// <para>You can run this command as a scheduled task. Each time, it downloads only a backup that is not yet in ./backups.</para>
 /// </example>
 /// <example>
 /// <summary>Download older backups after an accidental deletion</summary>

@@ -4,10 +4,10 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Lists the backups in a folder, newest first, with their cluster and whether they are verified and complete.</summary>
+/// <summary>Lists the backups in a folder, newest first, and shows each backup's cluster and whether it is verified and complete.</summary>
 /// <remarks>
-/// <para>The cmdlet reads the metadata that Backup-EtcdCluster recorded and checks the file sizes. To verify the content of a snapshot
-/// again, use Test-EtcdSnapshot. Snapshots without this metadata are not listed.</para>
+/// <para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files.
+/// Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>

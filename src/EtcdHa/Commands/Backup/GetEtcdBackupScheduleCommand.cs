@@ -4,9 +4,10 @@ namespace EtcdHa.Commands;
 
 /// <summary>Gets the status of scheduled backups: the last backup, the next backup, and the reason for any failure.</summary>
 /// <remarks>
-/// <para>The State property is Ok only if every host was inspected and has no problem. Stale means that the newest backup is more than two
-/// backup intervals old. Failing means that the last backup attempt on a host failed, but a backup from the last two intervals exists.
-/// Missing means that a host has no backup schedule. Unknown means that a host could not be inspected.</para>
+/// <para>The State property of the output is Ok only if every host was inspected and has no problem. The state Stale means that the newest
+/// backup is more than two backup intervals old. The state Failing means that the last backup attempt on a host failed, but a backup from
+/// the last two intervals exists. The state Missing means that a host has no backup schedule. The state Unknown means that a host could not
+/// be inspected.</para>
 /// <para>The Hosts property has the status of each host. To see the last backup attempt on a host, run systemctl status etcdha-backup
 /// there. The cmdlet changes nothing.</para>
 /// <para>See about_EtcdHa_Backup.</para>
@@ -19,7 +20,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Show the backup status of each host</summary>
 /// <code>($topology | Get-EtcdBackupSchedule).Hosts</code>
-/// <para>It is normal for the host of a follower to have only old backups, or none.</para>
+/// <para>The leader's host normally takes the backups. A follower's host may therefore have only old backups, or none.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdBackupSchedule")]
 [OutputType(typeof(EtcdBackupSchedule))]

@@ -3,21 +3,24 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Encrypts a backup snapshot for one or more certificates.</summary>
+/// <summary>Encrypts a backup snapshot with the public keys of one or more certificates.</summary>
 /// <remarks>
-/// <para>Only the holder of a matching private key can decrypt the file. The encrypted file is written next to the snapshot, with the
-/// suffix .cms. The snapshot is kept; delete it if you want only the encrypted copy. A damaged snapshot is refused.</para>
-/// <para>The SHA-256 of an encrypted backup is recorded in its backup.json, so that Remove-EtcdBackup can verify it without a key.</para>
-/// <para>The format is CMS with AES-256, for RSA keys. Unprotect-EtcdSnapshot decrypts files of any size. openssl cms -decrypt -binary
-/// -inform DER also works, but for a 1 GB snapshot it takes minutes and needs three times that much memory.</para>
-/// <para>Anyone who has the certificate can encrypt a file, so successful decryption does not show who created it.</para>
+/// <para>To decrypt the snapshot, you need the private key of one of these certificates. The encrypted file is written next to the
+/// snapshot, with the suffix .cms. The unencrypted snapshot is kept; delete it if you want only the encrypted copy. The cmdlet refuses to
+/// encrypt a damaged snapshot.</para>
+/// <para>The SHA-256 of the encrypted file is recorded in the backup's metadata file, backup.json. Remove-EtcdBackup uses this hash to
+/// verify the encrypted file without a private key.</para>
+/// <para>The file format is Cryptographic Message Syntax (CMS) with AES-256. The certificates must have RSA keys. Unprotect-EtcdSnapshot
+/// decrypts files of any size. You can also decrypt the file with the command openssl cms -decrypt -binary -inform DER. However, openssl
+/// needs several minutes and 3 GB of memory for a 1 GB snapshot.</para>
+/// <para>Anyone who has the certificate can encrypt a file, so successful decryption does not prove who created the file.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
 /// <summary>Encrypt all backups that are not yet encrypted</summary>
 /// <code>Get-EtcdBackup ./backups | Where-Object { -not $_.IsEncrypted -and -not (Test-Path "$($_.Path).cms") } |
 /// Protect-EtcdSnapshot -CertificatePath ./safe.crt</code>
-/// <para>You need the private key of safe.crt to decrypt them. Store that key separately.</para>
+/// <para>You need the private key of safe.crt to decrypt the backups. Store that key separately from the backups.</para>
 /// </example>
 [Cmdlet(VerbsSecurity.Protect, "EtcdSnapshot", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]

@@ -8,17 +8,19 @@ namespace EtcdHa.Commands;
 
 /// <summary>Schedules automatic backups on the hosts of a running cluster, with a systemd timer on each host.</summary>
 /// <remarks>
-/// <para>Scheduled backups do not need the workstation. At each interval, the leader's host saves a snapshot, verifies it, and records the
-/// backup in the etcd key /etcdha/last-backup. The other hosts take a backup if the current leader has recorded none within the interval,
-/// or if there is no leader.</para>
-/// <para>The hosts use the etcdctl in the etcd container and their existing client certificate. A backup that would fill the disk is
-/// skipped.</para>
+/// <para>Scheduled backups do not need the workstation. Once per backup interval, the leader's host saves a snapshot and verifies it. That
+/// host then writes the time of the backup to the etcd key /etcdha/last-backup. The other hosts take a backup only if the current leader
+/// has not recorded a backup within the interval, or if there is no leader.</para>
+/// <para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill
+/// the disk is skipped.</para>
 /// <para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount
 /// point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so download them regularly with
 /// Copy-EtcdBackup.</para>
-/// <para>Each host that was changed takes its first backup immediately, so that you see problems at once.</para>
-/// <para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and
-/// Compare-EtcdCluster and Get-EtcdCluster check it. Without parameters, the command applies the recorded schedule.</para>
+/// <para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at
+/// once.</para>
+/// <para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the
+/// backup timer. Compare-EtcdCluster and Get-EtcdCluster check the backup timer. If you specify no schedule parameters, the cmdlet applies
+/// the saved schedule.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Backup.</para>
@@ -26,10 +28,10 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Back up every six hours</summary>
 /// <code>$topology | Register-EtcdBackupSchedule</code>
-/// <para>The Details of the result show the same status as Get-EtcdBackupSchedule.</para>
+/// <para>The Details property of the returned object shows the same status as Get-EtcdBackupSchedule.</para>
 /// </example>
 /// <example>
-/// <summary>Back up every hour and keep one day</summary>
+/// <summary>Back up every hour and keep one day of backups</summary>
 /// <code>$topology | Register-EtcdBackupSchedule -Interval 1h -KeepLast 24</code>
 /// <para>Each host keeps up to 24 backups.</para>
 /// </example>

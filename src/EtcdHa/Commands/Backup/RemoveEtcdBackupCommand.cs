@@ -7,14 +7,17 @@ namespace EtcdHa.Commands;
 
 /// <summary>Removes old backups from a folder according to a retention policy.</summary>
 /// <remarks>
-/// <para>A backup is kept if at least one of the -Keep parameters selects it. The backups of each cluster ID are counted separately. A
-/// restore gives a cluster a new ID, so backups from before and after a restore are counted separately too.</para>
-/// <para>The newest backup and the newest verified backup of each cluster are always kept. The newest verified backup is checked again
-/// before anything is removed. If it is damaged, the next older verified backup is kept instead.</para>
-/// <para>An encrypted backup is verified against the SHA-256 that Protect-EtcdSnapshot recorded. An encrypted backup without a recorded
-/// hash does not count as verified. If no backup of a cluster can be verified, none of that cluster's backups is removed.</para>
-/// <para>The cmdlet removes only backups that Backup-EtcdCluster created. With each snapshot NAME.db, it removes the folder NAME.cluster
-/// next to it. It also removes the leftover files of interrupted backups if they are at least one day old.</para>
+/// <para>A backup is kept if at least one retention parameter, such as -KeepLast or -KeepDaily, selects it. The retention parameters apply
+/// separately to the backups of each cluster ID. A restore gives a cluster a new ID, so the backups from before a restore are counted
+/// separately from the later backups.</para>
+/// <para>For each cluster, the cmdlet always keeps the newest backup, and also the newest backup that has passed verification. Before it
+/// removes anything, the cmdlet verifies that backup again. If the backup is now damaged, the cmdlet keeps the next older verified backup
+/// instead.</para>
+/// <para>To verify an encrypted backup, the cmdlet compares it with the SHA-256 hash that Protect-EtcdSnapshot recorded. An encrypted
+/// backup without a recorded hash does not count as verified. If no backup of a cluster can be verified, the cmdlet keeps all backups of
+/// that cluster.</para>
+/// <para>The cmdlet removes only backups that Backup-EtcdCluster created. When it removes a snapshot file NAME.db, it also removes the
+/// accompanying folder NAME.cluster. Files that an interrupted backup left behind are removed if they are at least one day old.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
@@ -56,8 +59,8 @@ public sealed class RemoveEtcdBackupCommand : AsyncCmdlet
     public int KeepDaily { get; set; }
 
     /// <summary>
-    /// The number of weekly backups to keep. The cmdlet keeps the newest backup of each week (Monday to Sunday, UTC), starting with the
-    /// most recent week. Weeks without a backup do not count.
+    /// The number of weeks for which to keep one backup each. Starting with the most recent week, the cmdlet keeps the newest backup of
+    /// each week (Monday to Sunday, UTC). Weeks without a backup do not count toward this number.
     /// </summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int KeepWeekly { get; set; }

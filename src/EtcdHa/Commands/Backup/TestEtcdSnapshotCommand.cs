@@ -13,19 +13,21 @@ namespace EtcdHa.Commands;
 
 /// <summary>Verifies a backup snapshot and shows its contents, without etcdctl or etcdutl.</summary>
 /// <remarks>
-/// <para>The cmdlet checks every database page and the SHA-256 checksum at the end of the file. etcdctl snapshot status does not check that
-/// checksum.</para>
-/// <para>Integrity is Verified if the file is exactly what etcd wrote. NoChecksum means that the database is intact but has no checksum,
-/// for example because it was copied from a data directory. Invalid means that the file is damaged; Findings shows where.</para>
-/// <para>With -Topology, the cmdlet compares the snapshot with the running members' hash of the same revision. HashCheck is then Match,
-/// Mismatch or Compacted. Compacted means that the members have compacted that revision; it does not indicate a problem with
-/// the file.</para>
+/// <para>The cmdlet checks every database page and the SHA-256 checksum at the end of the snapshot file. The command "etcdctl snapshot
+/// status" does not check that checksum.</para>
+/// <para>The Integrity property of the output has one of three values. Verified means that the file is exactly what etcd wrote. NoChecksum
+/// means that the database is intact but has no checksum, for example because it was copied from a data directory. Invalid means that the
+/// file is damaged. The Findings property shows where the damage is.</para>
+/// <para>With -Topology, the cmdlet compares the hash of the snapshot's data with the hash that the running members compute for the same
+/// revision. The HashCheck property is then Match, Mismatch or Compacted. Compacted means that the members have already compacted that
+/// revision. Compacted does not indicate a problem with the file.</para>
 /// <para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that host's etcd
-/// binary. It checks the hash and the keys, tests a write, and then stops and removes the temporary etcd.</para>
-/// <para>Only root on that host can reach the temporary etcd, and the running member is not affected. /var/lib on the host needs free space
-/// of twice the snapshot size plus 1 GiB.</para>
-/// <para>Use Format-List to see all details: members, alarms, versions, and the hashes that snapshot status and endpoint hashkv
-/// report.</para>
+/// binary. The cmdlet checks the data hash and the keys of the temporary etcd, and tests a write. It then stops and removes the temporary
+/// etcd.</para>
+/// <para>Only root on that host can reach the temporary etcd, and the running member is not affected. The restore test needs free space in
+/// /var/lib on the host: twice the snapshot size plus 1 GiB.</para>
+/// <para>Use Format-List to see all details of a snapshot, such as its members, alarms and versions. The details include the hashes that
+/// "etcdctl snapshot status" and "etcdctl endpoint hashkv" report.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>
@@ -36,17 +38,17 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Compare snapshots with the running cluster</summary>
 /// <code>Test-EtcdSnapshot ./backups/*.db -Topology ./etcd.yaml</code>
-/// <para>HashCheck is Match if the snapshot matches the data of the cluster.</para>
+/// <para>The HashCheck property is Match if the snapshot matches the data of the cluster.</para>
 /// </example>
 /// <example>
 /// <summary>Test that etcd starts from the newest backup</summary>
 /// <code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</code>
-/// <para>HasSameData is true if the temporary etcd returned the same data as the file contains.</para>
+/// <para>The HasSameData property is true if the temporary etcd returned the same data as the snapshot file contains.</para>
 /// </example>
 /// <example>
 /// <summary>Fail a script if a snapshot is not valid</summary>
 /// <code>if (-not (Test-EtcdSnapshot ./backups/*.db -Quiet)) { exit 1 }</code>
-/// <para>Returns $true if every file is verified.</para>
+/// <para>With -Quiet, the cmdlet returns $true if every file passes the integrity check.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdSnapshot", SupportsShouldProcess = true, DefaultParameterSetName = ByPath)]
 [OutputType(typeof(EtcdSnapshot), typeof(bool))]
@@ -94,9 +96,9 @@ public sealed class TestEtcdSnapshotCommand : AsyncCmdlet
     public PSCredential? Credential { get; set; }
 
     /// <summary>
-    /// Returns one Boolean instead of a result for each snapshot. The value is $true if every snapshot passes the integrity check. With
-    /// -Topology, no snapshot's hash may differ from the cluster's hash. With -Boot, the temporary etcd must also return the snapshot's
-    /// data.
+    /// Makes the cmdlet return one Boolean for all snapshots, instead of one result object per snapshot. The value is $true if every
+    /// snapshot passes the integrity check. With -Topology, the value is $false if a snapshot's hash differs from the cluster's hash. With
+    /// -Boot, the value is $true only if the temporary etcd that is started from each snapshot also returns that snapshot's data.
     /// </summary>
     [Parameter]
     public SwitchParameter Quiet { get; set; }

@@ -6,8 +6,8 @@ namespace EtcdHa.Commands;
 
 /// <summary>Decrypts a snapshot that Protect-EtcdSnapshot encrypted.</summary>
 /// <remarks>
-/// <para>The snapshot is written next to the encrypted file, without the .cms suffix. The cmdlet verifies the snapshot and discards it if
-/// it was modified or truncated.</para>
+/// <para>The decrypted snapshot is written to the folder of the encrypted file. It gets the same file name, without the .cms suffix. The
+/// cmdlet verifies the decrypted snapshot, and discards it if the content was modified or truncated.</para>
 /// <para>See about_EtcdHa_Backup.</para>
 /// </remarks>
 /// <example>

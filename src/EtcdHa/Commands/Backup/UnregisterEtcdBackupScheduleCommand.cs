@@ -6,8 +6,8 @@ namespace EtcdHa.Commands;
 
 /// <summary>Disables scheduled backups on the hosts of a cluster.</summary>
 /// <remarks>
-/// <para>The timer and its script are removed from all hosts, and the schedule is removed from the topology. The backups stay on the
-/// hosts, in /var/lib/etcdha/backups.</para>
+/// <para>The cmdlet removes the systemd backup timer and the backup script from all hosts. It also removes the backup schedule from the
+/// topology. The existing backups stay on the hosts, in /var/lib/etcdha/backups.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Backup.</para>
@@ -15,7 +15,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Disable scheduled backups</summary>
 /// <code>$topology | Unregister-EtcdBackupSchedule</code>
-/// <para>The state of the schedule is then Missing.</para>
+/// <para>Afterwards, Get-EtcdBackupSchedule reports the state Missing.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Unregister, "EtcdBackupSchedule", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdOperation))]

@@ -9,30 +9,38 @@ namespace EtcdHa.Commands;
 
 /// <summary>Rotates the certificate authority (CA) of a running cluster without an outage.</summary>
 /// <remarks>
-/// <para>A rotation has three phases. Each phase starts only after test connections with a client certificate from each CA give the
-/// expected result on every member.</para>
-/// <para>TrustBoth creates a new CA and makes every member trust both CAs. The members restart one at a time, the leader last.</para>
-/// <para>Reissue reissues all member certificates from the new CA, without a restart.</para>
-/// <para>RemoveOldCa makes every member trust only the new CA, with another restart, and deletes the key of the old CA.</para>
-/// <para>A rotation starts only if the cluster is healthy. The cmdlet first saves a verified snapshot in the staging folder. The snapshot
-/// contains every secret of the cluster. At the end, the cmdlet verifies that all members have the same data.</para>
-/// <para>Progress is recorded in the staging folder. To resume an interrupted or failed rotation, run the same command on any workstation
-/// that has the folder. Until the last phase has finished, -Undo rolls back to the old CA.</para>
-/// <para>If the old CA's key is only on a host and not in the staging folder, the key stays on that host as ca.key.etcdha-old until the
-/// rotation ends. Once Reissue has started, -Undo needs that key: copy it into the staging folder as pki/etcd/old-ca.key.</para>
-/// <para>If the CA has already expired, the members reject all clients and soon reject each other. The cmdlet then makes all changes in one
-/// step. It restarts all members together, and then the API servers.</para>
-/// <para>The API servers on the topology's control plane hosts get new files in each phase. An API server reads the CA only at startup, so
-/// the second phase first restarts them, one at a time. The cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in
-/// kube-apiserver.yaml and waits until the new process answers /readyz.</para>
-/// <para>If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. If an API server is
-/// not a static pod, the rotation stops so that you can restart it yourself. An API server trusts the old CA until its first restart after
-/// the third phase (Update-EtcdExternalConfig -Restart).</para>
-/// <para>Other clients must trust the new CA before the second phase, and must have a certificate from it before the third phase. Use
-/// -Phase TrustBoth to get the new CA first.</para>
-/// <para>The cmdlet lists the clients that are connected to etcd by their address. An API server that runs on a member's host is listed by
-/// that host. Reissue and RemoveOldCa are refused until every client is named with -KnownClient or listed in the topology. Once RemoveOldCa
-/// has started, -Undo is refused in the same way. If the topology lists no control plane hosts, a warning says so.</para>
+/// <para>A rotation has three phases: TrustBoth, Reissue and RemoveOldCa. Before each phase, the cmdlet makes test connections to every
+/// member, with a client certificate from each CA. The phase starts only if every member accepts or rejects these certificates as
+/// expected.</para>
+/// <para>The TrustBoth phase creates a new CA and makes every member trust both the old and the new CA. The members restart one at a time,
+/// the leader last.</para>
+/// <para>The Reissue phase replaces all member certificates with certificates from the new CA. The members do not restart.</para>
+/// <para>The RemoveOldCa phase makes every member trust only the new CA, and deletes the private key of the old CA. The members restart
+/// again.</para>
+/// <para>A rotation starts only if the cluster is healthy. The cmdlet first saves a verified etcd snapshot in the staging folder. The
+/// snapshot contains every secret of the cluster. At the end of the rotation, the cmdlet verifies that all members have the same
+/// data.</para>
+/// <para>The rotation's progress is recorded in the staging folder. To resume an interrupted or failed rotation, run the same command on
+/// any workstation that has the folder. Until the last phase has finished, you can roll back to the old CA with -Undo.</para>
+/// <para>The old CA's private key may be only on a host, and not in the staging folder. In that case, the key stays on that host as
+/// ca.key.etcdha-old until the rotation ends. To use -Undo after the Reissue phase has started, first copy that key into the staging folder
+/// as pki/etcd/old-ca.key.</para>
+/// <para>If the old CA has already expired, the members reject all clients and soon reject each other. In that case, the cmdlet makes the
+/// changes of all three phases at once. It restarts all members together, and then restarts the API servers.</para>
+/// <para>In each phase, the API servers on the topology's control plane hosts get updated certificate files. An API server reads the CA
+/// certificate only at startup. The Reissue phase therefore begins by restarting the API servers, one at a time. To restart an API server,
+/// the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml. The cmdlet then waits until the new process
+/// answers /readyz.</para>
+/// <para>If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation prompt says so. If an API
+/// server is not a static pod, the rotation stops so that you can restart that API server yourself. After the RemoveOldCa phase, an API
+/// server still trusts the old CA until its next restart. To restart the API servers, run Update-EtcdExternalConfig -Restart.</para>
+/// <para>You must update any etcd clients other than these API servers yourself. Such clients must trust the new CA before the Reissue
+/// phase. They must have a certificate from the new CA before the RemoveOldCa phase. To get the new CA certificate for these clients, first
+/// run the cmdlet with -Phase TrustBoth.</para>
+/// <para>The cmdlet lists the IP addresses of the clients that are connected to etcd. An API server that runs on a member's host appears in
+/// the list as that host. The Reissue and RemoveOldCa phases run only if every connected client is specified with -KnownClient or is listed
+/// in the topology. After the RemoveOldCa phase has started, the same requirement applies to -Undo. The cmdlet warns you if the topology
+/// lists no control plane hosts.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdCaRotationResult for each phase and member. If
 /// the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_RotateCa.</para>
@@ -45,12 +53,13 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Rotate the CA one phase at a time</summary>
 /// <code>$topology | Update-EtcdCertificateAuthority -Phase TrustBoth</code>
-/// <para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Phase.</para>
+/// <para>Runs only the first phase. Afterwards, copy pki/etcd/ca.crt from the staging folder to the etcd clients that you update yourself.
+/// Then run the command again without -Phase.</para>
 /// </example>
 /// <example>
 /// <summary>Roll back an unfinished rotation</summary>
 /// <code>$topology | Update-EtcdCertificateAuthority -Undo</code>
-/// <para>The old CA signs again, and the new one is no longer trusted.</para>
+/// <para>Afterwards, the members use certificates from the old CA again, and no longer trust the new CA.</para>
 /// </example>
 [Cmdlet(
     VerbsData.Update, "EtcdCertificateAuthority", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,

@@ -13,19 +13,21 @@ namespace EtcdHa.Commands;
 
 /// <summary>Lists the certificates of a cluster, when they expire, and any problems with them.</summary>
 /// <remarks>
-/// <para>The cmdlet returns one row for each certificate and location, sorted by expiration date. It checks the staging folder, the files
-/// on the hosts, and the files that API servers use for etcd. On the hosts, it reads the paths that etcd is configured to use, or else
-/// kubeadm's default paths.</para>
-/// <para>It also checks the certificates that each member presents on its client port and peer port. If the workstation cannot reach these
-/// ports, the cmdlet connects through SSH.</para>
-/// <para>The API servers are those on the topology's control plane hosts. If the topology lists none, a warning says that their certificate
-/// was not checked.</para>
-/// <para>The cmdlet needs no quorum and no client certificate, so it works when all certificates have expired. Private keys stay on the
+/// <para>The cmdlet returns one row for each copy of each certificate, sorted by expiration date. It checks the certificates in the staging
+/// folder, the certificates on the etcd hosts, and the certificates that the API servers use to connect to etcd. On an etcd host, the
+/// cmdlet reads the certificate paths from etcd's configuration. If etcd is not configured there, the cmdlet uses kubeadm's default
+/// paths.</para>
+/// <para>The cmdlet also checks the certificates that each member presents on its client port and peer port. If the workstation cannot
+/// reach these ports, the cmdlet connects through SSH.</para>
+/// <para>The cmdlet looks for API servers on the control plane hosts that the topology lists. If the topology lists no control plane host,
+/// the cmdlet warns that the client certificate of the API servers was not checked.</para>
+/// <para>The cmdlet needs no quorum and no client certificate, so it works even if all certificates have expired. Private keys stay on the
 /// hosts; a host reports only whether a key matches its certificate.</para>
-/// <para>A host that cannot be inspected causes an error. A member that does not respond is returned as a row. Neither delays the other
-/// results for longer than -Timeout.</para>
-/// <para>State is the most severe of the Findings, such as Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch or ServedMismatch.
-/// ServedMismatch means that the file was renewed but the process still presents another certificate.</para>
+/// <para>If a host cannot be inspected, the cmdlet reports an error. If a member does not respond on its ports, the cmdlet returns a row
+/// that says so. In both cases, the cmdlet waits no longer than -Timeout, and still returns the other certificates.</para>
+/// <para>The Findings property of each row lists the certificate's problems, such as Expired, Expiring, Missing, Unreadable, WrongCa,
+/// KeyMismatch or ServedMismatch. The State property shows the most severe problem. ServedMismatch means that the certificate file was
+/// renewed, but the running process still presents a different certificate.</para>
 /// <para>etcd checks certificates only when a connection is opened. A cluster with expired certificates can therefore stay healthy until
 /// its members reconnect.</para>
 /// <para>See about_EtcdHa_RenewExpiredCertificates.</para>
@@ -38,12 +40,13 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>List only the control plane certificates</summary>
 /// <code>$topology | Get-EtcdCertificate | Where-Object Source -EQ ControlPlane</code>
-/// <para>Returns the client certificate of the API servers and the CA that they trust.</para>
+/// <para>Returns the etcd client certificate of the API servers, and the CA certificate that the API servers trust for etcd.</para>
 /// </example>
 /// <example>
 /// <summary>Fail a nightly job before a certificate expires</summary>
 /// <code>if (-not (Import-EtcdTopology ./etcd.yaml | Get-EtcdCertificate -Quiet -Within 30d)) { exit 1 }</code>
-/// <para>Returns $true if every certificate is valid and none expires within 30 days.</para>
+/// <para>With -Quiet, the cmdlet returns $true if every certificate is valid and none expires within 30 days. If it returns $false, the job
+/// exits with code 1.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdCertificate", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdCertificateStatus), ParameterSetName = [Rows])]

@@ -8,15 +8,17 @@ using static EtcdHa.Commands.ParameterSets;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Validates certificates that an external CA signed and imports them into the staging folder.</summary>
+/// <summary>Validates certificates from an external CA, and imports them into the staging folder.</summary>
 /// <remarks>
-/// <para>Create the requests with New-EtcdCertificateRequest, and import the CA certificate with Import-EtcdCertificateAuthority. The
-/// signed files must be in PEM format. They can have any name and can contain several certificates. Each certificate is matched to its
-/// request by its key.</para>
-/// <para>A certificate must be signed by the CA in the staging folder, be currently valid, and have the names and extended key usages that
-/// the topology requires. Otherwise, an error lists every difference, and nothing from that file is imported.</para>
-/// <para>For a member that has all four certificates, the cmdlet returns an EtcdCertificateSet, as New-EtcdCertificateSet does. For other
-/// members, it returns the imported certificates and warns about the missing ones.</para>
+/// <para>Before you run this cmdlet, create certificate signing requests with New-EtcdCertificateRequest and have your CA sign them. Also
+/// import the CA certificate with Import-EtcdCertificateAuthority. The files with the signed certificates must be in PEM format. A file can
+/// have any name and can contain several certificates. The cmdlet uses each certificate's public key to find the matching request.</para>
+/// <para>A certificate must be signed by the CA in the staging folder and be currently valid. It must also have the names and extended key
+/// usages that the topology requires. If a certificate does not meet these requirements, an error lists every problem, and nothing is
+/// imported from the file that contains the certificate.</para>
+/// <para>If a member has all four of its certificates after the import, the cmdlet returns an EtcdCertificateSet for that member, as
+/// New-EtcdCertificateSet does. If a member still lacks certificates, the cmdlet returns the imported certificates and warns about the
+/// missing ones.</para>
 /// </remarks>
 /// <example>
 /// <summary>Import signed certificates and copy them to the hosts</summary>

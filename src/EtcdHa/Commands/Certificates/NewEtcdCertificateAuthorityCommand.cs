@@ -5,8 +5,9 @@ namespace EtcdHa.Commands;
 
 /// <summary>Creates the etcd certificate authority (CA) in the staging folder, as kubeadm does.</summary>
 /// <remarks>
-/// <para>The cmdlet writes pki/etcd/ca.crt and ca.key, with the key algorithm and validity of the topology. An existing valid CA is kept.
-/// An existing invalid CA causes an error and is not replaced, because a running cluster trusts only its own CA.</para>
+/// <para>The cmdlet writes pki/etcd/ca.crt and pki/etcd/ca.key. The topology specifies the CA's key algorithm and validity period. If the
+/// staging folder already has a valid CA, that CA is kept. If the existing CA is invalid, the cmdlet reports an error. It does not replace
+/// the invalid CA, because a running cluster would not trust a new CA.</para>
 /// <para>The CA key gives full access to the cluster. Store it securely.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>

@@ -6,14 +6,16 @@ namespace EtcdHa.Commands;
 
 /// <summary>Creates private keys and certificate signing requests (CSRs) for an external CA to sign.</summary>
 /// <remarks>
-/// <para>For each of a member's four certificates, the cmdlet writes a .csr file (PKCS#10) into the member's folder in the staging folder.
-/// The request has the subject, names and key usages that kubeadm would use. The private keys stay in the staging folder.</para>
-/// <para>Import the signed certificates with Import-EtcdCertificate. Import the CA certificate with Import-EtcdCertificateAuthority,
-/// without -KeyPath, before or after you create the requests.</para>
+/// <para>Each member needs four certificates. For each certificate, the cmdlet writes a .csr file (PKCS#10) to the member's subfolder of
+/// the staging folder. Each request has the subject, SANs and key usages that kubeadm would use. The private keys stay in the staging
+/// folder.</para>
+/// <para>After the CA has signed the requests, import the certificates with Import-EtcdCertificate. You must also import the CA
+/// certificate: run Import-EtcdCertificateAuthority without -KeyPath. You can import the CA certificate before or after you create the
+/// requests.</para>
 /// <para>Existing keys and requests are kept if they are valid. An existing request is invalid if its SANs differ from the topology, or if
-/// its private key is missing or does not match. For an invalid request, the cmdlet reports an error that names the file and every
-/// difference. With -Reissue, the cmdlet instead creates a new key and request, and removes the certificate that was issued for the old
-/// key.</para>
+/// its private key is missing or does not match the request. For an invalid request, the cmdlet reports an error that names the file and
+/// lists what is wrong. With -Reissue, the cmdlet instead creates a new key and request, and removes the certificate that was issued for
+/// the old key.</para>
 /// </remarks>
 /// <example>
 /// <summary>Create requests and sign them with openssl</summary>

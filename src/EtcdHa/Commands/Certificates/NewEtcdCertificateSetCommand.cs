@@ -9,9 +9,11 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The certificates are etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client. The CA in the staging folder signs
 /// them. If the folder has no CA and no certificates, the cmdlet creates a CA first. Keys are generated in parallel.</para>
-/// <para>Valid certificates are kept. A certificate is invalid if it has expired, is from another CA, has other SANs than the topology
-/// requires, or has a missing or mismatched key. kubeadm would reuse it silently; this cmdlet reports an error that names the file and
-/// every difference. Use -Reissue to replace it.</para>
+/// <para>The cmdlet keeps existing certificates that are valid. A certificate is invalid if it has expired, was signed by another CA, or
+/// does not have exactly the SANs that the topology requires. A certificate is also invalid if its private key is missing or does not
+/// match.</para>
+/// <para>For an invalid certificate, the cmdlet reports an error that names the file and lists every problem. Use -Reissue to replace
+/// invalid certificates. In contrast, kubeadm can reuse an invalid certificate without a warning.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -22,7 +24,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>List the certificates</summary>
 /// <code>($topology | New-EtcdCertificateSet).Certificates</code>
-/// <para>Shows each certificate with its names and dates.</para>
+/// <para>Shows each certificate with its names and its validity period.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdCertificateSet", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdCertificateSet))]

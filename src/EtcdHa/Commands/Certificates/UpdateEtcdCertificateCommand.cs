@@ -9,21 +9,23 @@ namespace EtcdHa.Commands;
 
 /// <summary>Renews expiring or expired certificates of a cluster, one member at a time, without a restart.</summary>
 /// <remarks>
-/// <para>The cmdlet creates new keys and certificates in the staging folder and copies them to the host together. etcd reloads them for
-/// each new connection.</para>
-/// <para>After each member, the cmdlet verifies that the member presents the new certificate and accepts the new client certificate, and
-/// that all previously healthy members are still healthy. If a member fails, the remaining members are not changed.</para>
-/// <para>Renewal also works if all certificates have expired or files are missing. To resume an interrupted run, run the command
-/// again.</para>
+/// <para>For each member, the cmdlet creates new keys and certificates in the staging folder. It then copies the keys and certificates to
+/// the member's host together. etcd needs no restart, because it reloads these files for each new connection.</para>
+/// <para>After renewing a member, the cmdlet verifies that the member presents its new certificate and accepts the new client certificate.
+/// The cmdlet also verifies that all previously healthy members are still healthy. If the renewal fails for one member, the remaining
+/// members are not changed.</para>
+/// <para>Renewal also works if all certificates have expired or certificate files are missing. To resume an interrupted renewal, run the
+/// command again.</para>
 /// <para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging
-/// folder. It also refuses a host if the peer certificate would not include an address that the host uses to reach the other
-/// members.</para>
-/// <para>With an external CA (New-EtcdCertificateRequest), the first run creates new keys and requests and does not change the hosts. Have
-/// the requests signed, import the certificates with Import-EtcdCertificate, and run the command again to copy them to the hosts.</para>
-/// <para>After the members are renewed, the cmdlet copies the API servers' client certificate to the topology's control plane hosts. It
-/// then tests that certificate by querying every member from each of those hosts. An unreachable control plane host causes an error, but
-/// the other hosts are still renewed. If the topology lists no control plane hosts, a warning says that their certificate was not
-/// checked.</para>
+/// folder. It also checks the source addresses from which each host connects to the other members. It refuses a host if one of these
+/// addresses would be missing from the host's new peer certificate.</para>
+/// <para>If an external CA signs your certificates (see New-EtcdCertificateRequest), run the cmdlet twice. The first run creates new keys
+/// and certificate signing requests, and does not change the hosts. Have the requests signed, and import the certificates with
+/// Import-EtcdCertificate. The second run copies the certificates to the hosts.</para>
+/// <para>After renewing the members' certificates, the cmdlet copies the API servers' client certificate to the topology's control plane
+/// hosts. It then tests that certificate by querying every member from each of those hosts. If a control plane host is unreachable, the
+/// cmdlet reports an error but still updates the other hosts. If the topology lists no control plane hosts, the cmdlet warns that it did
+/// not check the API servers' client certificate.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdCertificateRenewal or EtcdCertificateRequest for
 /// each certificate, and an EtcdEndpointHealth for each query from a control plane host. If the operation fails, the cmdlet reports a
 /// terminating error. See about_EtcdHa_Operations.</para>
@@ -32,7 +34,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Renew all certificates</summary>
 /// <code>$topology | Update-EtcdCertificate</code>
-/// <para>Renews all four certificates of every member.</para>
+/// <para>Renews the server, peer, healthcheck-client and apiserver-etcd-client certificates of every member.</para>
 /// </example>
 /// <example>
 /// <summary>Renew certificates in a nightly job</summary>
@@ -42,7 +44,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Add a subject alternative name (SAN)</summary>
 /// <code>$topology | Update-EtcdCertificate -AddSan etcd.example.com</code>
-/// <para>Clients can use the name immediately.</para>
+/// <para>Clients can connect with the name etcd.example.com as soon as the cmdlet finishes.</para>
 /// </example>
 /// <example>
 /// <summary>Renew only the API servers' client certificate</summary>

@@ -10,29 +10,29 @@ namespace EtcdHa.Commands;
 
 /// <summary>Copies the etcd CA certificate and the API server's client certificate and key to control plane hosts.</summary>
 /// <remarks>
-/// <para>The cmdlet copies three files to /etc/kubernetes/pki or -CertificatesDirectory: etcd/ca.crt (0644), apiserver-etcd-client.crt
-/// (0644) and apiserver-etcd-client.key (0600). They are owned by root. The CA key is never copied. Each file is uploaded, verified, and
-/// then renamed into place. Files that are up to date are not changed.</para>
-/// <para>Every member has an API server client certificate in the staging folder, and any of them works. The cmdlet copies the certificate
-/// of the first member, or of the member that -Member names. It checks the certificate's chain, key, validity and usage before it connects
-/// to a host.</para>
-/// <para>If a host already has a different etcd CA, the cmdlet refuses to change that host, because its API server might use another etcd
-/// cluster. Use -ReplaceCa to overwrite the CA.</para>
-/// <para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate
-/// renewal, CA rotation, status and reports then include that host. To remove a host, delete it from the controlPlane list in the topology
-/// file. To remove the last host, write controlPlane: [].</para>
+/// <para>The cmdlet copies three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). The
+/// destination is /etc/kubernetes/pki, unless you specify -CertificatesDirectory. The files are owned by root. The CA key is never copied.
+/// Each file is uploaded, verified, and then renamed to its final name. Files that are up to date are not changed.</para>
+/// <para>The staging folder has one API server client certificate for each member. An API server can use any of these certificates. The
+/// cmdlet copies the first member's certificate, unless you select another member with -Member. Before connecting to a host, the cmdlet
+/// checks the certificate's chain, private key, validity period and key usage.</para>
+/// <para>If a host already has a different etcd CA certificate, the cmdlet refuses to change that host, because the host's API server might
+/// use another etcd cluster. Use -ReplaceCa to overwrite the CA certificate.</para>
+/// <para>The cmdlet records each host that has the three files as a control plane host, both in the topology file and in the staging
+/// folder. The cmdlets for certificate renewal, CA rotation, status and reports then include that host. To stop managing a host, delete it
+/// from the controlPlane list in the topology file. If the list becomes empty, write controlPlane: [] in the file.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Copy the client files to the control plane</summary>
 /// <code>$topology | Copy-EtcdClientFiles -SshTarget ubuntu@10.0.0.10, ubuntu@10.0.0.11, ubuntu@10.0.0.12</code>
-/// <para>Copies to three hosts in parallel and returns one row for each host.</para>
+/// <para>Copies the files to three hosts in parallel, and returns one row for each host.</para>
 /// </example>
 /// <example>
 /// <summary>Copy the files and test the connection to every member</summary>
 /// <code>$topology | Copy-EtcdClientFiles -SshTarget ubuntu@10.0.0.10 | Test-EtcdClusterHealth -From ubuntu@10.0.0.10 -Client
 /// ApiServer</code>
-/// <para>Queries every member from that host with the API server's client certificate.</para>
+/// <para>Copies the files to 10.0.0.10. Then connects from that host to every member, using the API server's client certificate.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdClientFiles", SupportsShouldProcess = true,
     DefaultParameterSetName = TopologyFirst)]
@@ -49,8 +49,8 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
     public override EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
-    /// The control plane hosts, as [user@]host[:port] or objects from New-EtcdSshTarget. Omitted SSH settings come from the topology. The
-    /// default is the control plane hosts in the topology.
+    /// The control plane hosts to copy the files to. Specify each host as [user@]host[:port] or as an object from New-EtcdSshTarget. SSH
+    /// settings that you omit are taken from the topology. By default, the cmdlet uses the control plane hosts that the topology lists.
     /// </summary>
     [Parameter(Position = 1, ParameterSetName = TopologyFirst)]
     [Parameter(Position = 0, ParameterSetName = TopologyPiped)]

@@ -10,17 +10,18 @@ namespace EtcdHa.Commands;
 
 /// <summary>Creates the etcd.external section of the kubeadm configuration for a control plane.</summary>
 /// <remarks>
-/// <para>The document contains the client URL of every member. It also contains the paths, on the control plane host, of the etcd CA
-/// certificate and the API server's client certificate and key. Add controlPlaneEndpoint and your other control plane settings to
-/// it.</para>
-/// <para>kubeadm refuses an external etcd that is older than a minimum version. That minimum depends on kubeadm's patch release. If the
-/// topology's etcd is too old for the control plane, a warning shows the Update-EtcdCluster command that upgrades etcd.</para>
+/// <para>The cmdlet generates a kubeadm configuration document that contains the client URL of every member. The document also contains the
+/// paths of three files on the control plane host: the etcd CA certificate, the API server's client certificate, and that certificate's
+/// key. Add controlPlaneEndpoint and your other control plane settings to the document.</para>
+/// <para>kubeadm refuses an external etcd that is older than a minimum version. That minimum can differ between kubeadm patch releases. If
+/// the topology's etcd version is too old, the cmdlet writes a warning. The warning shows the Update-EtcdCluster command that you can run
+/// to upgrade etcd.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write the configuration to a file</summary>
 /// <code>$topology | New-EtcdExternalConfig ./kubeadm-config.yaml</code>
-/// <para>Writes a document for kubeadm init --config on the first control-plane host.</para>
+/// <para>Writes a configuration file. Pass this file to kubeadm init --config on the first control plane host.</para>
 /// </example>
 /// <example>
 /// <summary>Show the configuration without writing a file</summary>

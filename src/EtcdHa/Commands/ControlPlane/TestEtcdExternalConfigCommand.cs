@@ -14,13 +14,15 @@ namespace EtcdHa.Commands;
 
 /// <summary>Checks whether the etcd endpoints of the control plane match the members in the topology.</summary>
 /// <remarks>
-/// <para>The cmdlet returns one row for each endpoint in an API server's manifest or in the kubeadm configuration, and one row for each
-/// missing member. State is Ok, Missing, NotMember (a removed member, or a member of another cluster), WrongPort or NotHttps. If a running
-/// API server uses other endpoints than its manifest, those are also shown.</para>
+/// <para>The cmdlet returns one row for each etcd endpoint in an API server's manifest or in the kubeadm configuration. It also returns one
+/// row for each member that is missing from those endpoints. The State of a row is Ok, Missing, NotMember, WrongPort or NotHttps. NotMember
+/// means that the endpoint refers to a removed member or to a member of another cluster. If a running API server uses endpoints that differ
+/// from its manifest, the endpoints in use are also shown.</para>
 /// <para>The cmdlet changes nothing. Use Update-EtcdExternalConfig to fix the endpoints.</para>
-/// <para>The kubeadm configuration is read from the kubeadm-config ConfigMap with kubectl on one of the hosts, or from -KubeadmConfigPath.
-/// To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</para>
-/// <para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</para>
+/// <para>The cmdlet checks the control plane hosts that are listed in the topology. Copy-EtcdClientFiles adds hosts to that list.</para>
+/// <para>To get the kubeadm configuration, the cmdlet runs kubectl on one of these hosts and reads the kubeadm-config ConfigMap. To read
+/// the configuration from a file instead, use -KubeadmConfigPath.</para>
+/// <para>To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</para>
 /// <para>See about_EtcdHa_AddRemoveMember.</para>
 /// </remarks>
 /// <example>
@@ -31,7 +33,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Fail a nightly job if an endpoint is wrong</summary>
 /// <code>if (-not ($topology | Test-EtcdExternalConfig -Quiet)) { exit 1 }</code>
-/// <para>Returns one Boolean for all hosts.</para>
+/// <para>With -Quiet, the cmdlet returns a single Boolean, which is $true if the endpoints are correct on all hosts.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdExternalConfig", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdExternalEndpoint), ParameterSetName = [Rows])]

@@ -7,22 +7,24 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Updates the etcd endpoints of the API servers after a member was added, removed or moved.</summary>
+/// <summary>Updates the etcd endpoints of the API servers after an etcd member was added, removed or moved.</summary>
 /// <remarks>
-/// <para>The cmdlet updates one host at a time, starting with API servers that are not ready. It first queries every member from the host
-/// with the API server's client certificate. If all members respond, it replaces missing or invalid client files and sets --etcd-servers in
-/// /etc/kubernetes/manifests/kube-apiserver.yaml. Nothing else in the manifest changes. The old manifest is saved in
+/// <para>The cmdlet works on the control plane hosts that the topology lists. Copy-EtcdClientFiles adds hosts to that list. The hosts are
+/// updated one at a time, starting with the hosts whose API server is not ready.</para>
+/// <para>From each host, the cmdlet first queries every etcd member with the API server's client certificate. If all members respond, the
+/// cmdlet replaces any of the API server's etcd certificate and key files that are missing or invalid. It then sets --etcd-servers in
+/// /etc/kubernetes/manifests/kube-apiserver.yaml. Nothing else in the manifest changes. A copy of the old manifest is saved in
 /// /etc/kubernetes.</para>
-/// <para>The kubelet restarts the API server, which must answer /readyz before the next host is updated. If it does not, the old manifest
-/// is restored and the remaining hosts are not changed.</para>
-/// <para>The cmdlet does not restart the last ready API server while the others are down. If there is only one API server, its restart is
-/// an outage of the Kubernetes API, and the confirmation prompt says so. With -Restart, an API server is restarted even if its endpoints do
-/// not change; the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in its manifest.</para>
-/// <para>Finally, the cmdlet updates the kubeadm-config ConfigMap with kubectl on one of the hosts. If that is not possible, a warning
-/// shows what to change in the ConfigMap.</para>
-/// <para>An API server that uses none of the members is refused without -AllowOtherCluster, because it belongs to another etcd cluster and
-/// therefore to another Kubernetes cluster.</para>
-/// <para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</para>
+/// <para>The kubelet then restarts the API server. The cmdlet waits until the API server answers /readyz before it updates the next host.
+/// If the API server does not become ready, the old manifest is restored and the remaining hosts are not changed.</para>
+/// <para>The cmdlet does not restart the last ready API server while the other API servers are down. If there is only one API server, its
+/// restart is an outage of the Kubernetes API, and the confirmation prompt says so. With -Restart, an API server is restarted even if its
+/// etcd endpoints do not change. To cause that restart, the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in the API
+/// server's manifest.</para>
+/// <para>Finally, the cmdlet updates the kubeadm-config ConfigMap by running kubectl on one of the control plane hosts. If the ConfigMap
+/// cannot be updated, a warning shows what you must change in it.</para>
+/// <para>An API server that uses none of this cluster's etcd members belongs to another Kubernetes cluster. The cmdlet changes such an API
+/// server only if you specify -AllowOtherCluster.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdExternalConfigUpdate for each host and for the
 /// ConfigMap. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_AddRemoveMember.</para>
@@ -31,7 +33,7 @@ namespace EtcdHa.Commands;
 /// <summary>Update the API servers after you add a member</summary>
 /// <code>$topology = ($topology | Add-EtcdMember infra3=10.0.0.9).Topology;
 /// $topology | Update-EtcdExternalConfig</code>
-/// <para>Updates each API server, and then kubeadm's configuration.</para>
+/// <para>Updates each API server, and then updates the kubeadm-config ConfigMap.</para>
 /// </example>
 /// <example>
 /// <summary>Preview the changes</summary>

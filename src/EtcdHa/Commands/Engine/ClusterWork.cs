@@ -60,8 +60,9 @@ internal sealed class ClusterWork(
     /// Runs the safety checks that must pass before a command changes the cluster (<see cref="ClusterGuard"/>). If the cluster has been
     /// bootstrapped, this method also sets the cluster ID in <see cref="Topology"/>.
     /// </summary>
-    /// <param name="run">The identity of this cmdlet execution. If an identity is given, the method also records the cluster ID and removes
-    /// files that an earlier restore left on the hosts. Pass null if nothing may be written, as with -WhatIf.</param>
+    /// <param name="run">Identifies this cmdlet execution in the hosts' locks and journals. If this argument is not null, the method also
+    /// saves the cluster ID in the staging folder's topology, and removes the temporary files of a finished restore from the hosts. Pass
+    /// null if nothing may be written, as with -WhatIf.</param>
     /// <exception cref="EtcdHaException">A safety check failed. See <see cref="ClusterGuard.CheckAsync(CancellationToken)"/>.</exception>
     public async Task GuardAsync(ChangeRequest request, RunIdentity? run, CancellationToken cancellationToken)
     {

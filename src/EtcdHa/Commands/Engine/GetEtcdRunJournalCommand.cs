@@ -4,21 +4,22 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Gets the history of operations on the hosts, including running and interrupted operations and their locks.</summary>
+/// <summary>Gets the history of EtcdHa commands that changed the hosts, including commands that are running or were interrupted.</summary>
 /// <remarks>
-/// <para>Every command that changes a host locks the host and records its steps in a journal in /var/lib/etcdha, which only root can read.
-/// One execution of a command is called a run. From any workstation, you can see who started each run and when. You can also see the run's
-/// current step and its outcome. The newest 20 runs are kept. This cmdlet changes nothing.</para>
-/// <para>Commands that return an EtcdOperation object also record their progress in a journal in the staging folder (journal.jsonl). In the
-/// rows from that journal, the Member and HostName properties are empty.</para>
-/// <para>A run with the state Running holds the host's lock. ExpiresAt is the time when the lock expires unless the run renews it.</para>
-/// <para>The state Interrupted means that the workstation or the connection was lost, or the host restarted. The next run reports the
-/// interruption, cleans up, and continues.</para>
+/// <para>One execution of a command is called a run. A run that changes a host locks that host, and records its steps in the host's
+/// journal. The journal is in /var/lib/etcdha, and only root can read it. The journal keeps the newest 20 runs. From any workstation, you
+/// can see who started each run and when. You can also see each run's current step and outcome. This cmdlet changes nothing.</para>
+/// <para>Commands that return an EtcdOperation object also record their progress in a second journal: the file journal.jsonl in the staging
+/// folder. This cmdlet returns the runs from that file too. Their Member and HostName properties are empty.</para>
+/// <para>If a run's State is Running, the run holds the host's lock. The ExpiresAt property is the time when the lock expires unless the
+/// run renews the lock.</para>
+/// <para>If a run's State is Interrupted, the workstation or the SSH connection failed during the run, or the host restarted. The next run
+/// on that host reports the interruption, cleans up after the interrupted run, and then continues with its own work.</para>
 /// </remarks>
 /// <example>
 /// <summary>Find out who is changing the hosts</summary>
 /// <code>$topology | Get-EtcdRunJournal | Where-Object State -eq Running</code>
-/// <para>Returns the run that holds the lock of each host, if any.</para>
+/// <para>For each locked host, returns the run that holds the lock.</para>
 /// </example>
 /// <example>
 /// <summary>Find out where the last run stopped</summary>

@@ -28,8 +28,9 @@ public abstract class MemberCommand : AsyncCmdlet
     public virtual EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
-    /// The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove,
-    /// repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.
+    /// The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop,
+    /// uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet
+    /// processes the member that this property names.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]

@@ -2,9 +2,9 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Commands;
 
-/// <summary>One member that a cmdlet works on.</summary>
-/// <param name="Topology">The topology, with the initial-cluster-token from the staging folder. The MemberWork objects of one cluster all
-/// refer to the same topology object.</param>
+/// <summary>One etcd member that a cmdlet works on, together with the member's topology and staging folder.</summary>
+/// <param name="Topology">The cluster's topology, including the initial-cluster-token that is saved in the staging folder. All members of a
+/// cluster share the same topology object.</param>
 internal sealed record MemberWork(EtcdTopology Topology, EtcdMember Member, string StagingPath)
 {
     /// <summary>Creates a <see cref="MemberTarget"/> for this member, using the host name of the given SSH session.</summary>

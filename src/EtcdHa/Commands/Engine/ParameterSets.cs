@@ -7,8 +7,8 @@ namespace EtcdHa.Commands;
 internal static class ParameterSets
 {
     /// <summary>
-    /// The parameter set in which the topology is the first argument: <c>Backup-EtcdCluster ./etcd.yaml ./backups</c>. It must be the
-    /// cmdlet's default parameter set, so that PowerShell tries it first.
+    /// The parameter set in which the topology is the first argument, as in <c>Backup-EtcdCluster ./etcd.yaml ./backups</c>. A cmdlet must
+    /// declare this set as its default parameter set, so that PowerShell tries this set first.
     /// </summary>
     public const string TopologyFirst = nameof(TopologyFirst);
 

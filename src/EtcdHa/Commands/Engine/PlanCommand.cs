@@ -4,10 +4,11 @@ namespace EtcdHa.Commands;
 public abstract class PlanCommand : ClusterCommand
 {
     /// <summary>
-    /// Specifies what to do if a host has no installed member but still has etcd data from an earlier member. Refuse (the default) reports
-    /// an error that says which member and cluster the data belongs to. MoveAside renames the data directory with a time stamp. Adopt uses
-    /// the data if the member ID and cluster ID in the data match the topology. This parameter is ignored if the cluster's unique
-    /// initial-cluster-token proves that the data belongs to the member being installed; such data is always used. No data is deleted.
+    /// Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default),
+    /// the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to
+    /// the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the
+    /// topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to
+    /// the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }

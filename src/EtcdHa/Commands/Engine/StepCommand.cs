@@ -26,9 +26,9 @@ public abstract class StepCommand : ClusterCommand
     /// </summary>
     private protected virtual bool ConfirmsPlan => true;
 
-    // Do nothing here. The base class would run the cluster's safety checks at this point, but this class runs them later, in ConnectAsync,
-    // after the user has confirmed the changes. The cmdlet therefore connects to no host if -WhatIf is set or a required local file is
-    // missing.
+    // Skip the base class's cluster safety checks here. This class runs those checks in ConnectAsync instead, after the user has confirmed
+    // the changes. The checks need SSH connections, and postponing the checks avoids connecting to any host if -WhatIf is set or a required
+    // local file is missing.
     private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Connects to the hosts for the first time, and runs the cluster's safety checks (see <see cref="ClusterGuard"/>).</summary>

@@ -4,17 +4,19 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Breaks the lock on hosts so that another command can change them before the lock expires.</summary>
+/// <summary>Forcibly releases the lock that an EtcdHa command holds on a host, so that another command can change the host.</summary>
 /// <remarks>
-/// <para>You rarely need this cmdlet. If a workstation or connection is lost, the lock expires after 40 seconds. Use this cmdlet if the
-/// command that holds the lock is still connected but hangs. That command stops before its next change.</para>
-/// <para>A script that is still running on the host gets ten seconds to finish. If it does not finish, the host is not unlocked, because
-/// two commands would then change the host at the same time.</para>
+/// <para>You rarely need this cmdlet. If the command that holds the lock loses its workstation or its SSH connection, the lock expires by
+/// itself after 40 seconds. Use this cmdlet if the command is still connected but hangs. If the hung command resumes after you break its
+/// lock, it stops before making any further change.</para>
+/// <para>If the hung command is still running a script on the host, this cmdlet waits up to ten seconds for the script to finish. If the
+/// script does not finish, the host stays locked. This prevents two commands from changing the host at the same time.</para>
 /// </remarks>
 /// <example>
 /// <summary>Break the lock of one host</summary>
 /// <code>$topology | Unlock-EtcdHost -Member infra1</code>
-/// <para>Prompts for confirmation, breaks the lock, and returns the journal entry of the command that held it.</para>
+/// <para>Prompts for confirmation, and breaks the lock on the host of infra1. Returns the journal entry of the command that held the
+/// lock.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Unlock, "EtcdHost", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdRunJournal))]

@@ -3,8 +3,8 @@ using EtcdHa.Completion;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The base class of cmdlets that always change the whole cluster, and so have no -Member parameter. A piped object that describes a single
-/// member is refused, because the operator probably meant only that member.
+/// The base class of cmdlets that always change the whole cluster, and so have no -Member parameter. These cmdlets refuse pipeline input
+/// that describes a single member, because the operator probably did not intend to change all members.
 /// </summary>
 public abstract class WholeClusterCommand : ProcedureCommand
 {

@@ -18,25 +18,30 @@ namespace EtcdHa.Commands;
 
 /// <summary>Takes over an existing cluster by creating its topology and staging folder, without changing any host.</summary>
 /// <remarks>
-/// <para>Specify one host of the cluster. The cmdlet gets the member list from its etcd. It then connects to each member at the address in
-/// its peer URL, with the SSH user, port and settings of the first host, and inspects the manifest, certificates and kubelet.</para>
+/// <para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to
+/// the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same
+/// SSH user, port and settings as the host that you specified.</para>
 /// <para>If any host is unreachable, the cmdlet reports an error and writes nothing. If the hosts need different SSH settings, write a
-/// topology for them and pass that instead.</para>
-/// <para>The cluster can have been built by kubeadm 1.13 to 1.37 or manually, with etcd flags in any form. The Kubernetes version is
-/// detected from the manifests.</para>
-/// <para>A warning lists any settings that this module would write differently. They are not changed. Compare-EtcdCluster shows them again,
-/// and Install-EtcdCluster -WhatIf shows how it would change them.</para>
-/// <para>The staging folder gets the topology, the kubeadm configurations and the certificates. The members' private keys are not written
-/// to the workstation; a client key is read from a host into memory to query etcd. The CA key is copied only with -IncludeCaKey. Without
-/// the CA key, you cannot issue certificates.</para>
-/// <para>The cmdlet refuses stacked etcd (which kubeadm renews and upgrades itself), etcd that runs as a systemd service, etcd without TLS,
-/// and a cluster with a member that has never started.</para>
-/// <para>With -Refresh, an existing topology file and its staging folder are updated from the hosts, for example after a colleague
-/// renewed certificates, changed members, upgraded or restored. The file is edited in place: members, cluster ID, token, versions, extra
-/// arguments and SANs become those of the hosts, so changes in the file that were never applied are undone. Comments, SSH settings and
-/// everything else stay. A refresh works without a quorum and with unreachable or wiped hosts, and it ignores a host that now belongs to
-/// another cluster. Members' keys that no longer match their certificates are deleted from the staging folder. A CA key that no longer
-/// matches is renamed to pki/etcd/retired-ca-*.key.</para>
+/// topology that contains each host's settings, and pass the topology instead of a single host.</para>
+/// <para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The etcd flags in the manifests can be written
+/// in any syntax. The cmdlet detects the Kubernetes version from the manifests.</para>
+/// <para>If settings on the hosts differ from what EtcdHa would install, the cmdlet lists those settings in a warning but does not change
+/// them. To see the differences again later, run Compare-EtcdCluster. To see how an installation would change the settings, run
+/// Install-EtcdCluster -WhatIf.</para>
+/// <para>The cmdlet writes the topology, the kubeadm configurations and the certificates to the staging folder. The members' private keys
+/// are not saved on the workstation. To query etcd, the cmdlet reads one client key from a host and keeps that key only in memory. The CA
+/// key is copied only if you specify -IncludeCaKey. Without the CA key, you cannot issue certificates.</para>
+/// <para>The cmdlet refuses to import stacked etcd, because kubeadm itself upgrades stacked etcd and renews its certificates. The cmdlet
+/// also refuses a cluster if etcd runs as a systemd service, if etcd does not use TLS, or if a member has never started.</para>
+/// <para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example,
+/// after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</para>
+/// <para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments
+/// and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are
+/// lost. The rest of the file, including comments and SSH settings, is kept.</para>
+/// <para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now
+/// belongs to another cluster.</para>
+/// <para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no
+/// longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</para>
 /// <para>See about_EtcdHa_TakeOverCluster.</para>
 /// </remarks>
 /// <example>
@@ -52,7 +57,8 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Refresh a stale topology file and staging folder</summary>
 /// <code>$topology = Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh</code>
-/// <para>Updates etcd.yaml and the etcd-staging folder beside it. Add -IncludeCaKey after a CA rotation.</para>
+/// <para>Updates etcd.yaml and the etcd-staging folder in the same directory. After a CA rotation, add -IncludeCaKey to copy the new CA
+/// key.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdCluster", SupportsShouldProcess = true, DefaultParameterSetName = OfTopology)]
 [OutputType(typeof(EtcdTopology))]
@@ -103,8 +109,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     public SwitchParameter IncludeCaKey { get; set; }
 
     /// <summary>
-    /// The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys,
-    /// and is also used for sudo. It is not sent to jump hosts.
+    /// The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH
+    /// keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.
     /// </summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }
@@ -217,7 +223,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     }
 
     // Creates a topology whose only member is the host that the user specified with -SshTarget. The host key fingerprint and the secrets in
-    // -SshTarget apply only to that host. All other settings in -SshTarget become the default SSH settings for all hosts.
+    // -SshTarget apply only to that host. The remaining settings in -SshTarget become the topology's default SSH settings, so they also
+    // apply to the hosts that the import discovers later.
     private static EtcdTopology KnownOf(EtcdSshTarget target, string? userName) => new()
     {
         KubernetesVersion = "",

@@ -10,22 +10,24 @@ namespace EtcdHa.Commands;
 /// <summary>Creates a topology from the kubeadm configuration files of a cluster's members.</summary>
 /// <remarks>
 /// <para>Each member has one kubeadm configuration file, in API version v1beta1, v1beta2, v1beta3 or v1beta4. You do not need the file of
-/// every member, because initial-cluster in each file lists all members. All files must belong to the same cluster.</para>
-/// <para>An unknown, misspelled or duplicate field causes an error with its line and column. kubeadm only warns about such a field, so a
-/// misspelled SAN field results in certificates without those SANs. The cmdlet also reports an error if the files contradict each other, or
-/// if a topology cannot represent a setting. Fields and documents that do not affect etcd are ignored, with a warning.</para>
+/// every member, because the initial-cluster setting in each file lists all members. All files must belong to the same cluster.</para>
+/// <para>If a file has an unknown, misspelled or duplicate field, the cmdlet reports an error with the field's line and column. This is
+/// stricter than kubeadm, which only warns. For example, if the name of a SAN field is misspelled, kubeadm issues certificates that lack
+/// those SANs.</para>
+/// <para>The cmdlet also reports an error if the files contradict each other, or if they contain a setting that a topology cannot
+/// represent. Fields and YAML documents that do not affect etcd are ignored, with a warning.</para>
 /// <para>kubeadm configuration files contain no SSH settings. To add SSH settings, export the topology and edit the topology file.</para>
 /// <para>See about_EtcdHa_TakeOverCluster.</para>
 /// </remarks>
 /// <example>
-/// <summary>Import the files from the kubeadm HA etcd guide</summary>
+/// <summary>Import files that were created with the kubeadm HA etcd guide</summary>
 /// <code>$topology = Import-EtcdKubeadmConfig ./etcd-staging/*/kubeadmcfg.yaml</code>
-/// <para>Reads the files that the script in the kubeadm HA etcd guide wrote for each host.</para>
+/// <para>The kubeadm HA etcd guide has a script that writes one kubeadmcfg.yaml for each host. This command reads those files.</para>
 /// </example>
 /// <example>
 /// <summary>Convert a configuration for a newer Kubernetes version</summary>
 /// <code>Import-EtcdKubeadmConfig ./old.yaml -KubernetesVersion v1.36.3 | New-EtcdKubeadmConfig -StagingPath ./new</code>
-/// <para>Writes the configuration in an API version that this Kubernetes version supports.</para>
+/// <para>Reads old.yaml and writes the configuration to ./new, in a kubeadm API version that Kubernetes v1.36.3 supports.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdKubeadmConfig", DefaultParameterSetName = ByPath)]
 [OutputType(typeof(EtcdTopology))]

@@ -6,19 +6,22 @@ namespace EtcdHa.Commands;
 
 /// <summary>Detects configuration drift by comparing the hosts and the running cluster with the topology.</summary>
 /// <remarks>
-/// <para>The cmdlet returns one row for each difference, and nothing if there is none. It changes nothing.</para>
-/// <para>It compares the files in the kubeadm HA etcd guide, with their owners and modes; the certificates (names, CA and expiration date)
-/// and their keys; the kubelet drop-in, configuration and unit; each flag and the image in the manifest; other files in the manifest
-/// folder; the flags of the running etcd process; and the member names, peer URLs and cluster ID. It also compares image digests between
-/// hosts, if crictl, ctr, podman or docker reports them.</para>
-/// <para>Files in the staging folder are also compared. Without a staging folder, certificates are checked against the CA on the
-/// hosts.</para>
-/// <para>During a CA rotation (Update-EtcdCertificateAuthority), a warning shows the current phase. Files that match that phase are not
-/// reported as differences.</para>
-/// <para>The members are queried with the healthcheck-client certificate in the staging folder, unless you use -SkipMembership. A host that
-/// cannot be inspected causes an error, and -Quiet returns $false.</para>
-/// <para>In a CI pipeline, use exit ([int](-not ($topology | Compare-EtcdCluster -Quiet))). Get-EtcdPlan shows the steps that would fix the
-/// files.</para>
+/// <para>The cmdlet returns one row for each difference. If there are no differences, it returns nothing. The cmdlet changes
+/// nothing.</para>
+/// <para>On each host, the cmdlet checks the files that the kubeadm HA etcd guide installs, including their owners and modes. For each
+/// certificate, it checks the names, the issuing CA, the expiration date and the private key. For the kubelet, it checks the systemd unit,
+/// the drop-in and the configuration file. For etcd, it checks the image and flags in the manifest, and the flags of the running process.
+/// It also looks for other files in the manifest folder.</para>
+/// <para>The cmdlet checks that all hosts have the same etcd image digest, if crictl, ctr, podman or docker can report the digest.</para>
+/// <para>The cmdlet also checks the files in the staging folder. If there is no staging folder, the cmdlet verifies the hosts' certificates
+/// against the CA certificate on the hosts.</para>
+/// <para>The cmdlet compares the member names, peer URLs and cluster ID of the running cluster with the topology. To query etcd, it uses
+/// the healthcheck-client certificate in the staging folder. With -SkipMembership, the cmdlet does not query etcd.</para>
+/// <para>During a CA rotation (Update-EtcdCertificateAuthority), the cmdlet writes a warning that says how far the rotation has progressed.
+/// Files that are correct for that point in the rotation are not reported as differences.</para>
+/// <para>If a host cannot be inspected, the cmdlet reports an error. With -Quiet, the cmdlet then returns $false.</para>
+/// <para>To fail a CI job on drift, run: exit ([int](-not ($topology | Compare-EtcdCluster -Quiet))). To see the steps that would correct
+/// the differing files, run Get-EtcdPlan.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
@@ -29,7 +32,8 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Fail a job on drift</summary>
 /// <code>if (-not (Import-EtcdTopology ./etcd.yaml | Compare-EtcdCluster -Quiet)) { exit 1 }</code>
-/// <para>Returns one Boolean for all clusters: $true if nothing differs. A warning also counts as a difference.</para>
+/// <para>With -Quiet, the cmdlet returns a single Boolean, even if you pass several clusters. The value is $true only if nothing differs. A
+/// difference with the severity Warning also makes the value $false.</para>
 /// </example>
 [Cmdlet(VerbsData.Compare, "EtcdCluster", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdDifference), ParameterSetName = [Rows])]

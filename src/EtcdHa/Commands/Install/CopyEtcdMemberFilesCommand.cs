@@ -6,17 +6,19 @@ namespace EtcdHa.Commands;
 
 /// <summary>Copies every member's kubeadm configuration and certificates from the staging folder to its host.</summary>
 /// <remarks>
-/// <para>The cmdlet copies kubeadmcfg.yaml to the home directory of the SSH user, and the pki tree to the certificates directory. The pki
-/// files are owned by root, with mode 0600 for keys, 0644 for certificates and 0755 for directories.</para>
-/// <para>Each file is uploaded to a private directory over one connection per host, verified, and then renamed into place. Files that are
-/// up to date are not changed. Certificates that have expired or do not match the CA or their key are refused before anything is copied,
-/// because a running etcd would use them immediately.</para>
-/// <para>By default, the cmdlet prompts for confirmation only before it disrupts a running etcd.</para>
-/// <para>The CA key is copied only to the member that caKeyHost in the topology names. If caKeyHost is not set and the cluster is new, the
-/// key is copied to the first member, which is then recorded as caKeyHost. If caKeyHost is not set for an existing cluster, no host gets
-/// the key.</para>
-/// <para>A host that has a different CA is refused without -ReplaceCa. While etcd is running with that CA, the host is refused even with
-/// -ReplaceCa, because the members would no longer trust each other.</para>
+/// <para>The cmdlet copies kubeadmcfg.yaml to the home directory of the SSH user. It copies the member's certificates and private keys to
+/// the host's certificates directory, where they are owned by root. Keys get mode 0600, certificates 0644, and directories 0755.</para>
+/// <para>The cmdlet uses one SSH connection per host. Each file is first uploaded to a private directory on the host and verified, and is
+/// then moved to its final path. Files that are up to date are not changed.</para>
+/// <para>The cmdlet checks the certificates before it copies anything, because a running etcd starts to use copied certificates
+/// immediately. The cmdlet refuses a certificate that has expired, was not signed by the CA, or does not match its private key.</para>
+/// <para>By default, the cmdlet prompts for confirmation only before it stops or restarts a running etcd.</para>
+/// <para>The CA key is copied to at most one member. The topology's caKeyHost setting names that member. If caKeyHost is not set and the
+/// cluster is new, the key is copied to the first member, and caKeyHost is set to that member. If caKeyHost is not set and the cluster
+/// already exists, no host gets the key.</para>
+/// <para>If a host already has a different CA than the staging folder, the cmdlet refuses to change that host unless you specify
+/// -ReplaceCa. If etcd on the host is running with the different CA, the cmdlet refuses even with -ReplaceCa, because the members would no
+/// longer trust each other.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -28,7 +30,7 @@ namespace EtcdHa.Commands;
 /// <summary>Keep the key of the CA on the workstation</summary>
 /// <code>New-EtcdTopology $members -ExcludeCaKey | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet |
 /// Copy-EtcdMemberFiles</code>
-/// <para>The CA's key stays on the workstation.</para>
+/// <para>Because the topology is created with -ExcludeCaKey, the CA's private key is not copied to any host.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Copy, "EtcdMemberFiles", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdMemberFiles))]

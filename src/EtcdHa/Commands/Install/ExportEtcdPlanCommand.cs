@@ -6,14 +6,15 @@ namespace EtcdHa.Commands;
 
 /// <summary>Saves a plan to a JSON file so that it can be reviewed and run later.</summary>
 /// <remarks>
-/// <para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed field order, so the same plan always produces the
-/// same file. It contains no secrets, only hashes of keys and certificates.</para>
-/// <para>Use Import-EtcdPlan to read the file. Invoke-EtcdPlan refuses the plan if the hosts have changed since it was created.</para>
+/// <para>The same plan always produces an identical file. The file has a fixed field order and LF line endings, and is encoded as UTF-8
+/// without a byte order mark. It contains no secrets: keys and certificates appear only as hashes.</para>
+/// <para>Use Import-EtcdPlan to read the file. Invoke-EtcdPlan refuses to run the plan if the hosts have changed since the plan was
+/// created.</para>
 /// </remarks>
 /// <example>
 /// <summary>Save a plan and run it later</summary>
 /// <code>$topology | Get-EtcdPlan | Export-EtcdPlan ./plan.json; Import-EtcdPlan ./plan.json | Invoke-EtcdPlan</code>
-/// <para>Another person can run the second command at a later time.</para>
+/// <para>The first pipeline saves the plan. The second pipeline runs the saved plan, and can be run later by another person.</para>
 /// </example>
 [Cmdlet(VerbsData.Export, "EtcdPlan", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]

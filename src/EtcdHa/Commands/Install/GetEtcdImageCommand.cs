@@ -14,11 +14,13 @@ namespace EtcdHa.Commands;
 /// prints.
 /// </summary>
 /// <remarks>
-/// <para>By default, the cmdlet works offline. It looks up the image repository and tag in a built-in table that covers Kubernetes 1.13 to
-/// 1.37, including differences between patch versions. Use the result to pull or mirror the image before the hosts need it.</para>
-/// <para>With -From, the cmdlet runs kubeadm on a host instead. Use -From for a Kubernetes version that is newer than this module, and pass
-/// the returned image tag to New-EtcdTopology as -ImageTag.</para>
-/// <para>-All returns every image of the Kubernetes version in kubeadm's order: the control plane images, CoreDNS, pause and etcd.</para>
+/// <para>By default, the cmdlet works offline. It looks up the image repository and tag in a built-in table. The table covers Kubernetes
+/// 1.13 to 1.37, including differences between patch versions. Use the returned image name to pull or mirror the image before the hosts
+/// need it.</para>
+/// <para>With -From, the cmdlet runs kubeadm on the specified host instead of using the table. Use -From for a Kubernetes version that was
+/// released after this module. Then pass the returned image tag to New-EtcdTopology as -ImageTag.</para>
+/// <para>With -All, the cmdlet returns every image of the Kubernetes version, in the same order as kubeadm: the control plane images,
+/// CoreDNS, pause and etcd.</para>
 /// </remarks>
 /// <example>
 /// <summary>Get the etcd image of a topology</summary>
@@ -26,14 +28,14 @@ namespace EtcdHa.Commands;
 /// <para>Returns, for example, registry.k8s.io/etcd:3.6.8-0.</para>
 /// </example>
 /// <example>
-/// <summary>List all images of a version in a mirror</summary>
+/// <summary>List all images of a Kubernetes version, using a mirror registry</summary>
 /// <code>Get-EtcdImage -KubernetesVersion v1.33.13 -ImageRepository registry.example.com/k8s -All | ForEach-Object Image</code>
 /// <para>Prints the same images as the command "kubeadm config images list" with this Kubernetes version and image repository.</para>
 /// </example>
 /// <example>
 /// <summary>Get the tag for a Kubernetes version that is newer than this module</summary>
 /// <code>$tag = (Get-EtcdImage -From ubuntu@10.0.0.6 -KubernetesVersion v1.99.0).Tag</code>
-/// <para>Runs kubeadm config images list on the host. Give the tag to New-EtcdTopology as -ImageTag.</para>
+/// <para>Runs "kubeadm config images list" on the host 10.0.0.6. Pass $tag to New-EtcdTopology as -ImageTag.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdImage", DefaultParameterSetName = ByTopology)]
 [OutputType(typeof(EtcdImageReference))]

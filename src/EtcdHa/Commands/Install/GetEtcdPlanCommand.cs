@@ -3,25 +3,27 @@ using EtcdHa.Core.Features.Install;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Previews every change that an installation would make on the workstation and on the hosts.</summary>
+/// <summary>Previews every change that installing the etcd cluster would make on the workstation and on the hosts.</summary>
 /// <remarks>
-/// <para>The cmdlet inspects all hosts in parallel, with one SSH connection and one round trip per host. It compares each host with the
-/// state that these cmdlets would produce: New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles
-/// and Install-EtcdStaticPod. It changes nothing. The plan has one step for each necessary change. The plan also warns about known
-/// advisories for the etcd version.</para>
-/// <para>Each step shows the host, the path or systemd unit, and the reason for the change. It shows the file's hash, owner and mode before
-/// and after the change. It also shows the diff of a replaced text file, any restart of a unit or a running etcd, and the effect on the
-/// quorum.</para>
-/// <para>Keys and certificates appear only as hashes, and have no hash if they do not exist yet. For a new cluster, the
-/// initial-cluster-token is generated and stored in the plan.</para>
-/// <para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. Use -Member to
-/// exclude the host. Pass the plan to Invoke-EtcdPlan, or save it with Export-EtcdPlan.</para>
+/// <para>The cmdlet changes nothing. It inspects all hosts in parallel, with one SSH connection and one round trip per host. It compares
+/// each host with the state that the following cmdlets would produce: New-EtcdKubeadmConfig, New-EtcdCertificateSet,
+/// Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod. The cmdlet returns a plan that has one step for each
+/// necessary change. The plan also warns about known advisories for the etcd version.</para>
+/// <para>Each step shows the host, the path or systemd unit to change, and the reason for the change. For a file, the step shows the hash,
+/// owner and mode before and after the change. For a text file that will be replaced, the step also shows a diff. A step also shows whether
+/// it restarts a systemd unit or a running etcd, and how it affects the quorum.</para>
+/// <para>The plan contains only the hashes of keys and certificates, not their content. A key or certificate that does not exist yet has no
+/// hash. For a new cluster, the cmdlet generates the initial-cluster-token and stores it in the plan.</para>
+/// <para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. To get a plan
+/// without that host, select the other members with -Member. To apply a plan, pass it to Invoke-EtcdPlan. To save a plan, use
+/// Export-EtcdPlan.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Preview the changes</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Get-EtcdPlan</code>
-/// <para>Shows one block for each host, followed by a summary. + means created, ~ updated, and ! restarted.</para>
+/// <para>Shows the changes for each host, followed by a summary. In the output, "+" means create, "~" means update, and "!" means
+/// restart.</para>
 /// </example>
 /// <example>
 /// <summary>Find the steps that restart etcd</summary>

@@ -6,10 +6,11 @@ namespace EtcdHa.Commands;
 
 /// <summary>Reads a plan that Export-EtcdPlan wrote.</summary>
 /// <remarks>
-/// <para>An unknown field, a missing field, or another format version causes an error. Invoke-EtcdPlan creates the plan again from the
-/// topology and settings in the file, and refuses the file if the steps differ.</para>
-/// <para>A plan file is not signed. Anyone who can write to it can replace the topology and the steps. If others can write to the file,
-/// review the plan before you run it, including the image, the folder and the topology.</para>
+/// <para>The cmdlet reports an error if the plan file has an unknown field, lacks a field, or has an unsupported format version.</para>
+/// <para>To run the imported plan, use Invoke-EtcdPlan. That cmdlet first computes a new plan from the topology and settings in the file.
+/// It refuses to run if the steps of the new plan differ from the steps in the file.</para>
+/// <para>A plan file is not signed, so anyone who can write to the file can replace the topology and the steps. If others can write to the
+/// file, review the plan before you run it. Include the etcd image, the staging folder path and the topology in your review.</para>
 /// </remarks>
 /// <example>
 /// <summary>Review a saved plan</summary>

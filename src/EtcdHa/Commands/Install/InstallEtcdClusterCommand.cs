@@ -8,35 +8,37 @@ namespace EtcdHa.Commands;
 
 /// <summary>Installs a cluster, or makes an existing cluster match its topology.</summary>
 /// <remarks>
-/// <para>The command shows the plan of Get-EtcdPlan and asks for confirmation, unless -Confirm:$false is given. It then checks
-/// the hosts as Test-EtcdHost does, makes the changes, verifies every file, and waits until etcd is healthy. -WhatIf shows the plan and
-/// changes nothing.</para>
-/// <para>If the cluster already matches the topology, the command only verifies its files and its health. If a host fails, the other hosts
-/// are still installed, as long as no running member has to restart. Run the command again to resume. If a member does not become healthy,
-/// the error has the last lines of its log.</para>
-/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun with every step, file check and health
-/// check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>The cmdlet shows the same plan as Get-EtcdPlan and prompts for confirmation, unless you specify -Confirm:$false. It then runs the
+/// host checks of Test-EtcdHost and makes the planned changes. Finally, it verifies every installed file and waits until etcd is healthy.
+/// With -WhatIf, the cmdlet shows the plan and changes nothing.</para>
+/// <para>If the cluster already matches the topology, the cmdlet only verifies the installed files and the cluster's health.</para>
+/// <para>If the installation fails on one host, it continues on the other hosts, but no running member is restarted. Run the cmdlet again
+/// to resume the installation. If a member does not become healthy, the error includes the last lines of that member's etcd log.</para>
+/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun object, which lists every step, file check
+/// and health check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
 /// <summary>Set up a cluster</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster</code>
-/// <para>Shows the plan, asks once, and prints a line for each phase.</para>
+/// <para>Shows the plan, prompts once for confirmation, and prints the progress of the installation.</para>
 /// </example>
 /// <example>
-/// <summary>Remove drift from a scheduled job</summary>
+/// <summary>Correct configuration drift in a scheduled job</summary>
 /// <code>(Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster -Confirm:$false -ErrorAction Stop).Outcome</code>
-/// <para>Changes only what differs, and returns Unchanged or Completed. Any other outcome ends the script.</para>
+/// <para>Changes only what differs from the topology. The command returns Unchanged or Completed. If the installation fails, the error ends
+/// the script.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class InstallEtcdClusterCommand : ProcedureCommand
 {
     /// <summary>
-    /// Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error
-    /// that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its
-    /// member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's
-    /// own, the data is always used. No data is deleted.
+    /// Specifies what to do if a host has no etcd member installed, but still has etcd data from an earlier installation. With Refuse (the
+    /// default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time
+    /// stamp to the name of the data directory. With Adopt, the member uses the data if the data has this member's ID and this cluster's
+    /// ID. This parameter is ignored if the data belongs to this member and was created with this cluster's unique initial-cluster-token.
+    /// Such data is always used. No data is ever deleted.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
@@ -56,9 +58,9 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     public SwitchParameter SkipHostCheck { get; set; }
 
     /// <summary>
-    /// Changes each member's initial-cluster-state from 'new' to 'existing', which restarts that member once. A cluster is installed with
-    /// 'new', as in the kubeadm HA etcd guide. With 'new', the members would start an empty cluster if a majority of them lost their data
-    /// at the same time. This switch has no effect while a new cluster is being installed.
+    /// Changes each member's initial-cluster-state flag from 'new' to 'existing'. Each member restarts once for this change. A cluster is
+    /// first installed with 'new', as in the kubeadm HA etcd guide. Keeping 'new' is a risk: if a majority of the members lost their data
+    /// at the same time, they would start a new, empty cluster. This switch has no effect during the first installation of a cluster.
     /// </summary>
     [Parameter]
     public SwitchParameter DisableBootstrap { get; set; }

@@ -8,16 +8,16 @@ namespace EtcdHa.Commands;
 
 /// <summary>Pulls the etcd image and the sandbox (pause) image on every host before the kubelet needs them.</summary>
 /// <remarks>
-/// <para>The cmdlet pulls the image that the static pod manifest names. It uses the first available tool for the container runtime: crictl
-/// or ctr (namespace k8s.io) for containerd, crictl or podman for CRI-O, and docker for Docker Engine. A host that already has the images
-/// is not changed.</para>
+/// <para>The cmdlet pulls the etcd image that the static pod manifest specifies. The tool that pulls the image depends on the container
+/// runtime. For containerd, the cmdlet uses crictl, or ctr with the namespace k8s.io if crictl is missing. For CRI-O, it uses crictl, or
+/// podman if crictl is missing. For Docker Engine, it uses docker. A host that already has both images is not changed.</para>
 /// <para>ctr uses the registry mirrors and certificates from containerd's config_path. However, ctr does not use containerd's registry
-/// credentials, containerd's proxy, or the deprecated setting registry.mirrors. If a host needs one of these three, install crictl on that
-/// host.</para>
-/// <para>No static pod can start without the sandbox image. The container runtime's configuration, not kubeadm, determines which sandbox
-/// image is used. The cmdlet's output lists the pull of the sandbox image as a separate step.</para>
-/// <para>Pulling in advance reveals an unreachable registry immediately, with a clear error message. Without it, you would only see later
-/// that the static pod does not start.</para>
+/// credentials, containerd's proxy, or the deprecated setting registry.mirrors. If a host needs any of these three settings, install crictl
+/// on that host.</para>
+/// <para>No static pod can start without the sandbox image. The container runtime's configuration determines which sandbox image is used;
+/// kubeadm does not. The cmdlet's output lists the pull of the sandbox image as a separate step.</para>
+/// <para>If the registry is unreachable, this cmdlet reports a clear error immediately. If you leave the pull to the kubelet, you only
+/// notice later that the etcd pod does not start.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>

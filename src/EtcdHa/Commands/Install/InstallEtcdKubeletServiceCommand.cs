@@ -8,23 +8,27 @@ namespace EtcdHa.Commands;
 
 /// <summary>Configures the kubelet on every host as the service manager for etcd.</summary>
 /// <remarks>
-/// <para>The cmdlet writes a systemd drop-in and a KubeletConfiguration, restarts the kubelet, and verifies that it runs. As in the kubeadm
-/// HA etcd guide, the drop-in is named 20-etcd-service-manager.conf, so systemd reads it after kubeadm's drop-in.</para>
+/// <para>The cmdlet writes a systemd drop-in and a KubeletConfiguration file. It then restarts the kubelet and verifies that the kubelet
+/// runs. The drop-in is named 20-etcd-service-manager.conf, as in the kubeadm HA etcd guide. With this name, systemd reads it after
+/// kubeadm's own drop-in.</para>
 /// <para>By default, the KubeletConfiguration is stored outside kubelet.service.d, because systemd would read a *.conf file there as a
-/// drop-in. Use the kubelet field of the topology to set other paths, the cgroup driver, the container runtime and additional settings (see
-/// about_EtcdHa_Topology).</para>
-/// <para>The files depend on the kubelet version on the host, as in that guide. Up to kubelet 1.26, there is only a drop-in with flags.
-/// Since 1.27, there is also a KubeletConfiguration. A leftover KubeletConfiguration that no drop-in uses is kept and has no effect.</para>
-/// <para>The container runtime and cgroup driver are detected on the host: containerd, CRI-O, Docker with cri-dockerd, or Docker alone
-/// before Kubernetes 1.24. An unsupported kubelet flag, several runtimes, or a cgroup driver that does not match the runtime causes an
-/// error before anything is changed.</para>
-/// <para>A drop-in or KubeletConfiguration with custom settings is also replaced, and a warning lists the settings that are dropped. The
-/// old file is kept next to the new one, with the first digits of its hash appended to its name. systemd ignores that file.</para>
-/// <para>The kubelet is restarted only if a file changed, if it is not running, or if it runs without this configuration. It counts as
-/// started when it listens on its healthz port and its systemd journal reports a completed startup, or otherwise after it has run for 0.75
-/// seconds. If it does not start, the error includes its journal.</para>
-/// <para>If etcd is running, the kubelets restart one at a time, each after the cluster is healthy. By default, the cmdlet prompts for
-/// confirmation only before it disrupts a running etcd.</para>
+/// drop-in. In the kubelet field of the topology, you can set the paths of both files, the cgroup driver, the container runtime and
+/// additional kubelet settings. See about_EtcdHa_Topology.</para>
+/// <para>The kubelet version on the host determines which files are written. Up to kubelet 1.26, the cmdlet writes only a drop-in with
+/// kubelet flags. For kubelet 1.27 and later, it also writes a KubeletConfiguration. An old KubeletConfiguration file that is no longer
+/// used stays on the host and has no effect.</para>
+/// <para>The cmdlet detects the container runtime and the cgroup driver on each host. It supports containerd, CRI-O, and Docker with
+/// cri-dockerd. Before Kubernetes 1.24, it also supports Docker without cri-dockerd.</para>
+/// <para>In three cases, the cmdlet reports an error before it changes anything: a kubelet flag is unsupported, the host has several
+/// container runtimes, or the kubelet's cgroup driver differs from the runtime's.</para>
+/// <para>The cmdlet replaces an existing drop-in or KubeletConfiguration even if that file has custom settings. A warning lists the
+/// settings that are lost. The old file is kept in the same folder, with the first digits of its hash appended to its name. systemd ignores
+/// the renamed file.</para>
+/// <para>The cmdlet restarts the kubelet only if a file changed, the kubelet is not running, or the kubelet has not loaded this
+/// configuration. It then waits until the kubelet listens on its healthz port. After that, it waits up to 0.75 seconds for the kubelet to
+/// log that its startup is complete. If the kubelet does not start, the error includes the kubelet's log.</para>
+/// <para>If etcd is already running, the cmdlet restarts the kubelets one at a time. Before each restart, it waits until the cluster is
+/// healthy. By default, the cmdlet prompts for confirmation only before it changes a host on which etcd is running.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -35,7 +39,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Allow cgroup v1</summary>
 /// <code>New-EtcdTopology $members -KubeletSetting @{ failCgroupV1 = $false } | Install-EtcdKubeletService</code>
-/// <para>Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</para>
+/// <para>Sets failCgroupV1 to false. Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdKubeletService", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdKubeletService))]

@@ -7,16 +7,18 @@ namespace EtcdHa.Commands;
 
 /// <summary>Installs the etcd static pod manifest on every host so that the kubelet starts etcd.</summary>
 /// <remarks>
-/// <para>The manifest is identical to the output of kubeadm init phase etcd local. With -Generator Kubeadm, kubeadm on the host writes it.
-/// The file is written elsewhere and renamed into the manifest folder, because the kubelet runs every file in that folder. The data
-/// directory is created with mode 0700. A manifest that differs only in flag order is not changed.</para>
-/// <para>The cmdlet first checks the member's files and refuses a host whose files are invalid. Members that are not running start
-/// together, because a new cluster forms only when a majority is up.</para>
-/// <para>Running members whose manifest changes restart one at a time, the leader last, each after the others have been healthy for 5
-/// seconds. If a member does not recover, its old manifest is restored and the remaining members are not changed. By default, the cmdlet
-/// prompts for confirmation only before it disrupts a running etcd.</para>
-/// <para>The cmdlet refuses to change the data directory, name, peer URL or initial cluster of a member that has already run, because etcd
-/// would start as a new, empty member.</para>
+/// <para>The manifest is identical to the output of "kubeadm init phase etcd local". With -Generator Kubeadm, kubeadm on the host generates
+/// the manifest. The kubelet runs every file in its manifest folder, so the manifest is first written outside that folder and then moved
+/// into it. etcd's data directory is created with mode 0700. An existing manifest is not changed if it differs from the new manifest only
+/// in the order of the flags.</para>
+/// <para>The cmdlet first checks the member's files on each host, such as its certificates and keys. If these files are invalid, the cmdlet
+/// does not install the manifest on that host. Members that are not running start together, because a new cluster forms only when a
+/// majority is up.</para>
+/// <para>If the manifests of running members change, these members restart one at a time, the leader last. Each member restarts only after
+/// the other members have been healthy for 5 seconds. If a member does not recover, its old manifest is restored and the remaining members
+/// are not changed. By default, the cmdlet prompts for confirmation only before it restarts or stops a running etcd.</para>
+/// <para>If a member has already run, the cmdlet refuses to change its data directory, name, peer URL or initial-cluster setting. After
+/// such a change, etcd would start as a new, empty member.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -27,7 +29,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Let kubeadm write the manifests</summary>
 /// <code>$topology | Install-EtcdStaticPod -Generator Kubeadm</code>
-/// <para>kubeadm on each host writes the manifest from the copied configuration.</para>
+/// <para>kubeadm on each host generates the manifest from the kubeadm configuration file that was copied to that host earlier.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Install, "EtcdStaticPod", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdStaticPod))]
@@ -38,11 +40,11 @@ public sealed class InstallEtcdStaticPodCommand : DisruptiveStepCommand
     public EtcdManifestGenerator Generator { get; set; }
 
     /// <summary>
-    /// Specifies what to do if a host has no member installed but still has etcd data from an earlier member. Refuse (the default) reports
-    /// an error that names the member and the cluster that the data belongs to. MoveAside renames the data directory by adding a time
-    /// stamp. Adopt uses the data if its member ID and cluster ID match the member that is being installed. Regardless of this parameter,
-    /// the data is used if the cluster has a unique initial-cluster-token that proves that the data belongs to this member. No data is
-    /// deleted.
+    /// Specifies what to do if a host has no member installed but still has etcd data from an earlier member. With Refuse (the default),
+    /// the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet renames the data
+    /// directory by adding a time stamp. With Adopt, the new member uses the old data if the member ID and the cluster ID in the data match
+    /// its own. This parameter is ignored if the cluster has a unique initial-cluster-token and the old data provably belongs to the member
+    /// being installed. The member then uses the old data. The cmdlet never deletes data.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }

@@ -14,15 +14,16 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Runs a plan of Get-EtcdPlan, and makes no change that the plan does not show.</summary>
+/// <summary>Runs a plan that Get-EtcdPlan created, and makes only the changes that the plan shows.</summary>
 /// <remarks>
-/// <para>The cmdlet first inspects every host again. Each file must be either unchanged since the plan was made, or already in its planned
-/// state; otherwise the plan is refused. A plan file that was edited is also refused. If the cmdlet is interrupted, run the same plan again
-/// to resume.</para>
-/// <para>The phases are those of Install-EtcdCluster, without the checks of Test-EtcdHost. All members of a new cluster start together.
-/// Running members restart one at a time, the leader last. The command then verifies every file and waits until etcd is healthy.</para>
-/// <para>-WhatIf shows the steps that are left and changes nothing. A plan that loses the quorum, such as the restart of a single member,
-/// is refused without -AllowQuorumLoss.</para>
+/// <para>The cmdlet first inspects every host again. Each file on a host must either be unchanged since the plan was made, or already be in
+/// its planned state. If a file is in any other state, the cmdlet refuses to run the plan. The cmdlet also refuses a plan file that was
+/// edited. If the cmdlet is interrupted, run the same plan again to resume.</para>
+/// <para>The cmdlet goes through the same installation phases as Install-EtcdCluster, but skips the host checks of Test-EtcdHost. All
+/// members of a new cluster start together. Running members restart one at a time, the leader last. The cmdlet then verifies every
+/// installed file and waits until etcd is healthy.</para>
+/// <para>With -WhatIf, the cmdlet shows the plan's remaining steps and changes nothing. Some plans make the cluster lose its quorum, for
+/// example a plan that restarts the only member of a cluster. The cmdlet runs such a plan only if you specify -AllowQuorumLoss.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun with every step, file check and health
 /// check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_Install.</para>
@@ -30,7 +31,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Review a plan, then run it</summary>
 /// <code>$plan = $topology | Get-EtcdPlan; $plan; $plan | Invoke-EtcdPlan</code>
-/// <para>Prints a line for each phase.</para>
+/// <para>Shows the plan and then runs it. The cmdlet prints a line for each installation phase.</para>
 /// </example>
 /// <example>
 /// <summary>Run a saved plan and list its steps</summary>

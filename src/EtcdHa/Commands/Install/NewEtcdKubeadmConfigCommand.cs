@@ -5,13 +5,14 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Creates a kubeadm configuration file for each member in the staging folder.</summary>
+/// <summary>Writes each member's kubeadm configuration file to the staging folder.</summary>
 /// <remarks>
-/// <para>The cmdlet writes MEMBER/kubeadmcfg.yaml with the content that the kubeadm HA etcd guide shows. The same topology always produces
-/// the same file. A file that is up to date is not changed.</para>
-/// <para>The cmdlet also saves the topology, including its initial-cluster-token, as topology.yaml. If the token was generated and the
-/// folder already has one, the folder's token is used. The result contains the topology with that token, so pipe it to the next
-/// step.</para>
+/// <para>For each member, the cmdlet writes MEMBER/kubeadmcfg.yaml, where MEMBER is the member's name. The file has the content that the
+/// kubeadm HA etcd guide shows. The same topology always produces the same file. A file that is up to date is not changed.</para>
+/// <para>The cmdlet also saves the topology as topology.yaml in the staging folder, including etcd's initial-cluster-token. If you did not
+/// specify a token yourself and the staging folder already has one, the cmdlet keeps the folder's token.</para>
+/// <para>The output objects contain the topology with the saved token. Pipe them to the next installation cmdlet, so that it uses the same
+/// token.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -22,22 +23,23 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Read one configuration</summary>
 /// <code>($topology | New-EtcdKubeadmConfig -Member infra0).Content</code>
-/// <para>Shows the document of one member.</para>
+/// <para>Shows the kubeadm configuration of the member infra0.</para>
 /// </example>
 /// <example>
-/// <summary>Write the format of the old kubeadm guide</summary>
+/// <summary>Write the format that the kubeadm HA etcd guide used until 2022</summary>
 /// <code>$members | New-EtcdTopology -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -ClusterConfigurationOnly -StagingPath
 /// ./old-page</code>
-/// <para>Writes v1beta2 without InitConfiguration, as the guide did until 2022, so that you can compare it with existing files.</para>
+/// <para>Writes configurations with the kubeadm API version v1beta2 and without InitConfiguration. Use this format to compare the output
+/// with files that were created from the old guide.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdKubeadmConfig", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdKubeadmConfig))]
 public sealed class NewEtcdKubeadmConfigCommand : MemberCommand
 {
     /// <summary>
-    /// Writes only ClusterConfiguration and omits InitConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format
-    /// has a bug (kubernetes/website#31287): without InitConfiguration, kubeadm issues every member's certificates for the name and address
-    /// of the machine on which kubeadm runs (HOST0 in the guide).
+    /// Writes only ClusterConfiguration and omits InitConfiguration. The kubeadm HA etcd guide used this format for the kubeadm API
+    /// versions v1beta1 and v1beta2. The format has a bug (kubernetes/website#31287): kubeadm issues every member's certificates for the
+    /// name and address of the machine that runs kubeadm, instead of the member's own name and address.
     /// </summary>
     [Parameter]
     public SwitchParameter ClusterConfigurationOnly { get; set; }

@@ -6,14 +6,16 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Creates the etcd static pod manifest for each member in the staging folder, without connecting to any host.</summary>
+/// <summary>Writes each member's etcd static pod manifest to the staging folder, without connecting to any host.</summary>
 /// <remarks>
-/// <para>The cmdlet writes MEMBER/etcd.yaml with the content that kubeadm init phase etcd local writes for the topology's Kubernetes
-/// version. Install-EtcdStaticPod generates the same manifest itself. Use this cmdlet to review the manifest, store it in git, or deploy it
-/// with another tool.</para>
+/// <para>For each member, the cmdlet writes MEMBER/etcd.yaml, where MEMBER is the member's name. The file matches the manifest that the
+/// command "kubeadm init phase etcd local" writes in the topology's Kubernetes version.</para>
+/// <para>Use this cmdlet to review the manifest, store it in git, or deploy it with another tool. You do not need this cmdlet before
+/// Install-EtcdStaticPod, because Install-EtcdStaticPod generates the same manifest itself.</para>
 /// <para>The same topology always produces the same file. A file that is up to date is not changed.</para>
-/// <para>Like New-EtcdKubeadmConfig, the cmdlet also saves the topology and its initial-cluster-token as topology.yaml. The result contains
-/// the topology with that token, so pipe it to the next step.</para>
+/// <para>Like New-EtcdKubeadmConfig, the cmdlet also saves the topology as topology.yaml in the staging folder, including etcd's
+/// initial-cluster-token. The output objects contain the topology with the saved token. Pipe them to the next installation cmdlet, so that
+/// it uses the same token.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write all manifests</summary>
@@ -23,7 +25,8 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Compare a manifest with the one on a host</summary>
 /// <code>$topology | New-EtcdStaticPodManifest -Member infra0 | Select-Object Sha256, Path</code>
-/// <para>If the host is up to date, sha256sum /etc/kubernetes/manifests/etcd.yaml prints the same hash.</para>
+/// <para>Shows the SHA-256 hash of the manifest for infra0. To compare, run "sha256sum /etc/kubernetes/manifests/etcd.yaml" on the member's
+/// host. The two hashes are equal if the host is up to date.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdStaticPodManifest", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdStaticPodManifest))]

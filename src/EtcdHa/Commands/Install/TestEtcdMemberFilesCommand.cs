@@ -10,10 +10,12 @@ namespace EtcdHa.Commands;
 
 /// <summary>Verifies the kubeadm configuration, certificates and keys that each member needs on its host.</summary>
 /// <remarks>
-/// <para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct mode. Certificates must
-/// chain to the host's CA, have the correct names and usages, and be currently valid. Each key must match its certificate.</para>
-/// <para>The certificates directory must contain no other files, especially no unexpected CA key. The files on the hosts are also compared
-/// with their copies in the staging folder. Private keys stay on the host.</para>
+/// <para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct permissions. Each
+/// certificate must chain to the etcd CA certificate on the host, and must be currently valid. It must also have the correct names and key
+/// usages. Each private key must match its certificate.</para>
+/// <para>The certificates directory must contain only the expected files. In particular, it must not contain the CA's private key unless
+/// the host is meant to have that key. The cmdlet also compares the files on the hosts with their copies in the staging folder. It does not
+/// download any private key.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -24,7 +26,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Continue only if all files are valid</summary>
 /// <code>if ($topology | Test-EtcdMemberFiles -Quiet) { $topology | Install-EtcdStaticPod }</code>
-/// <para>Returns $true if every file on every host passes.</para>
+/// <para>With -Quiet, Test-EtcdMemberFiles returns $true if every file on every host passes. Only then is the static pod installed.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdMemberFiles", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdFileCheck), ParameterSetName = [Rows])]

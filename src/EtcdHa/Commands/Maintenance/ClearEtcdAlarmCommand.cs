@@ -6,14 +6,15 @@ using EtcdHa.Core.Features.Maintenance;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Clears NOSPACE and CORRUPT alarms, and with -Recover frees space in a full database.</summary>
+/// <summary>Clears etcd's NOSPACE and CORRUPT alarms. With -Recover, the cmdlet also frees space in a full database.</summary>
 /// <remarks>
-/// <para>The cmdlet clears an alarm only after it has verified that the cause is gone. NoSpace is cleared when every member's database is
-/// below 90% of its quota.</para>
+/// <para>The cmdlet clears an alarm only after it has verified that the cause is gone. A NOSPACE alarm is cleared if every member's
+/// database is below 90% of its quota.</para>
 /// <para>With -Recover, the cmdlet first compacts old revisions. It then defragments the members one at a time, the leader last, and checks
-/// the sizes. Current data is never deleted. If this does not free enough space, the alarm stays.</para>
-/// <para>Corrupt is cleared when all members have the same data. Otherwise, the error names the member that differs. Repair-EtcdMember
-/// replaces that member's data and clears the alarm.</para>
+/// the database sizes. Current data is never deleted. If compaction and defragmentation do not free enough space, the alarm stays
+/// active.</para>
+/// <para>A CORRUPT alarm is cleared if all members have the same data. If a member's data differs, the cmdlet reports an error that names
+/// that member. Use Repair-EtcdMember to replace that member's data and clear the alarm.</para>
 /// <para>An alarm on one member blocks writes on all members, so the cmdlet always clears the alarms of the whole cluster.</para>
 /// <para>If the cmdlet succeeds, all alarms are cleared and the cluster has accepted a test write.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member if you use

@@ -2,10 +2,11 @@ namespace EtcdHa.Commands;
 
 /// <summary>Checks for data corruption by comparing the members' hashes of all keys at the same revision.</summary>
 /// <remarks>
-/// <para>A member with inconsistent data still responds normally. If a majority agrees, the cmdlet identifies the member that differs, and
-/// Repair-EtcdMember can replace its data. Without a majority, the correct data cannot be determined. A member that does not respond is
-/// reported as Unknown.</para>
-/// <para>The check reads every key on every member, so once a day is usually enough. The cmdlet changes nothing.</para>
+/// <para>A member with inconsistent data still responds normally. If a majority of the members have the same hash, the cmdlet identifies
+/// any member whose hash differs. You can replace that member's data with Repair-EtcdMember. If no hash is shared by a majority, the cmdlet
+/// cannot tell which data is correct. A member that does not respond is reported as Unknown.</para>
+/// <para>The check is expensive, because it reads every key on every member. Running it once a day is usually enough. The cmdlet changes
+/// nothing.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>

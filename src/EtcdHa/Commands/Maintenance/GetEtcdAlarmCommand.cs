@@ -1,16 +1,16 @@
 namespace EtcdHa.Commands;
 
-/// <summary>Gets the active alarms of a cluster, with the affected member, the meaning, and the remedy.</summary>
+/// <summary>Gets the active alarms of a cluster. Each alarm shows the affected member, what the alarm means, and how to fix it.</summary>
 /// <remarks>
-/// <para>An alarm on one member blocks writes on the whole cluster. It stays active until it is cleared, even if its cause is gone. If
-/// there is no alarm, the cmdlet returns nothing. It changes nothing.</para>
+/// <para>An alarm on one member blocks writes on the whole cluster. An alarm stays active until it is cleared, even if its cause is gone.
+/// If there is no alarm, the cmdlet returns nothing. The cmdlet does not change the cluster.</para>
 /// <para>See about_EtcdHa_DatabaseFullDefrag.</para>
 /// </remarks>
 /// <example>
 /// <summary>Check for alarms</summary>
 /// <code>$topology | Get-EtcdAlarm</code>
-/// <para>NoSpace means that a database has reached its quota. Corrupt means that a member's data differs from the other members'
-/// data.</para>
+/// <para>Lists the active alarms. A NoSpace alarm means that a member's database has reached its quota. A Corrupt alarm means that a
+/// member's data differs from the other members' data.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdAlarm")]
 [OutputType(typeof(EtcdAlarm))]

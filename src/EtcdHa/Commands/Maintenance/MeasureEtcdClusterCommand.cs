@@ -7,15 +7,17 @@ namespace EtcdHa.Commands;
 /// Measures disk latency, network latency and other performance metrics, and compares them with etcd's recommended limits.
 /// </summary>
 /// <remarks>
-/// <para>The cmdlet reads the metrics over SSH, because etcd exposes them only on the host (http://127.0.0.1:2381/metrics). It changes
-/// nothing.</para>
-/// <para>The disk limits come from the etcd FAQ and apply to the 99th percentile: 10 ms to sync a log entry (WalFsync) and 25 ms to commit
-/// a database batch (BackendCommit). Slower disks cause leader changes. A faster, dedicated disk helps.</para>
-/// <para>The other limits come from etcd's alert rules (contrib/mixin): a round trip of 150 ms to another member (PeerRoundTrip), 4 leader
-/// changes and 5 failed writes in 15 minutes, and 95% of the quota (DatabaseSize; see Optimize-EtcdDatabase). Pending writes and slow
-/// requests have no limit, but they should not increase.</para>
-/// <para>By default, counters cover the time since etcd started and are shown as an average per 15 minutes. Use -Interval to measure
-/// current values.</para>
+/// <para>The cmdlet reads the metrics over SSH, because etcd exposes them only on each host's loopback address
+/// (http://127.0.0.1:2381/metrics). The cmdlet changes nothing.</para>
+/// <para>The disk latency limits come from the etcd FAQ and apply to the 99th percentile. Syncing a log entry (WalFsync) may take 10 ms.
+/// Committing a database batch (BackendCommit) may take 25 ms. A slower disk causes leader changes. If a member exceeds these limits, give
+/// etcd a faster, dedicated disk.</para>
+/// <para>The remaining limits come from etcd's Prometheus alert rules (contrib/mixin). A round trip to another member (PeerRoundTrip) may
+/// take 150 ms. The limits per 15 minutes are 4 leader changes and 5 failed writes. The limit for the database size (DatabaseSize) is 95%
+/// of the database quota. To shrink the database, see Optimize-EtcdDatabase. The numbers of pending writes and slow requests have no limit,
+/// but they should not grow over time.</para>
+/// <para>By default, events such as leader changes are counted from the time when etcd started, and are shown as an average per 15 minutes.
+/// To measure the current performance instead, specify a measuring period with -Interval.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>

@@ -6,10 +6,10 @@ namespace EtcdHa.Commands;
 
 /// <summary>Transfers the leadership of a running cluster to another member.</summary>
 /// <remarks>
-/// <para>Use this cmdlet to take load off a host before maintenance. You do not need it before a restart, which transfers the leadership
-/// automatically.</para>
-/// <para>An unhealthy member or a learner is refused. The transfer finishes within 5 seconds. The result shows the cluster after the
-/// transfer.</para>
+/// <para>Use this cmdlet to take load off a host before maintenance. You do not need to run this cmdlet before restarting a member, because
+/// a restart transfers the leadership automatically.</para>
+/// <para>The cmdlet refuses to make an unhealthy member or a learner the leader. The transfer finishes within 5 seconds. The cmdlet returns
+/// the state of the cluster after the transfer.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>

@@ -8,16 +8,19 @@ namespace EtcdHa.Commands;
 
 /// <summary>Defragments (defrag) the members' databases to reclaim disk space, one member at a time.</summary>
 /// <remarks>
-/// <para>etcd keeps the space of deleted data for reuse. Defragmentation returns that space to the file system. A member does not respond
-/// while it is defragmented, so the cmdlet proceeds only while all other members are healthy. The leader is last and transfers its
-/// leadership first. If a member fails, the remaining members are not changed.</para>
-/// <para>By default, a database is defragmented if at least 45% and 100 MiB of it are free. Above 80% of the quota, 20% is enough. Other
-/// members are reported as Unchanged.</para>
-/// <para>etcd writes the live data to a new file next to the old one. A member without enough disk space for that file is not
-/// defragmented.</para>
-/// <para>The kubelet restarts an etcd that does not respond for 80 seconds. The cmdlet estimates the duration from the speed of the first
-/// member, and refuses a member that would take more than 60 seconds. In that case, use -Offline, which stops etcd, defragments it with the
-/// tool in its image, and starts it again.</para>
+/// <para>When data is deleted, etcd keeps the freed space inside its database file for reuse. Defragmentation returns that space to the
+/// file system. A member does not respond while it is being defragmented, so the cmdlet defragments a member only while all other members
+/// are healthy. The leader is defragmented last, after it has transferred the leadership to another member. If defragmentation fails on one
+/// member, the cmdlet skips the remaining members.</para>
+/// <para>By default, the cmdlet defragments a database if its free space is at least 45% of its size and at least 100 MiB. A database that
+/// has grown beyond 80% of its quota is defragmented earlier, as soon as more than 20% of it is free. A member whose database has too
+/// little free space is skipped and reported as Unchanged.</para>
+/// <para>During defragmentation, etcd copies its data to a new database file next to the old file. The cmdlet does not defragment a member
+/// whose disk has no room for the new file.</para>
+/// <para>The kubelet restarts etcd if etcd does not respond for 80 seconds. The cmdlet therefore refuses to defragment a running member if
+/// it expects the defragmentation to take more than 60 seconds. The estimate is based on how fast the first member was defragmented. If the
+/// cmdlet refuses, use -Offline. With -Offline, the cmdlet stops etcd, defragments the database with a tool from the etcd image, and starts
+/// etcd again.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member. If the
 /// operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_DatabaseFullDefrag.</para>

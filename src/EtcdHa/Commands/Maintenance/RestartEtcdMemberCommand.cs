@@ -8,40 +8,42 @@ namespace EtcdHa.Commands;
 
 /// <summary>Performs a rolling restart of members, one at a time, without losing the quorum.</summary>
 /// <remarks>
-/// <para>The next member restarts only after all previously healthy members have been healthy for 5 seconds. The leader restarts last and
-/// transfers its leadership first.</para>
-/// <para>The cmdlet verifies that each member has a new, healthy process. If a member does not recover, the remaining members are not
-/// restarted.</para>
-/// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRestart for each member. If the operation
-/// fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
+/// <para>Before each restart, the cmdlet waits until all previously healthy members have been healthy for 5 seconds. The leader is
+/// restarted last. Before the leader is restarted, its leadership is transferred to another member.</para>
+/// <para>After each restart, the cmdlet verifies that the member runs a new etcd process and is healthy. If a member does not recover, the
+/// remaining members are not restarted.</para>
+/// <para>The cmdlet returns one EtcdOperation object. The Details property of that object contains an EtcdMemberRestart object for each
+/// member. If the rolling restart fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>
 /// <summary>Restart all members</summary>
 /// <code>$topology | Restart-EtcdMember</code>
-/// <para>Prompts once, then restarts the members one at a time.</para>
+/// <para>Prompts once for confirmation, and then restarts the members one at a time.</para>
 /// </example>
 /// <example>
 /// <summary>Restart one member</summary>
 /// <code>$topology | Restart-EtcdMember -Member infra1 -Confirm:$false</code>
-/// <para>The restart is refused if the other members would not have a quorum.</para>
+/// <para>Restarts infra1 without prompting. The cmdlet refuses the restart if the cluster would lose its quorum while infra1 is
+/// down.</para>
 /// </example>
 [Cmdlet(VerbsLifecycle.Restart, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
 public sealed class RestartEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>
-    /// Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster does. Even with this switch,
-    /// the cmdlet first waits for temporary cluster problems to clear.
+    /// Restarts a member even if the cluster loses its quorum while the member is down. For example, a single-member cluster always loses
+    /// its quorum during a restart. If the cluster has a temporary problem, the cmdlet still waits for that problem to clear before the
+    /// restart.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
     /// <summary>
-    /// The timeout for each wait during a member's restart. The cmdlet waits three times: until the restart is safe, until the kubelet has
-    /// started etcd, and until the cluster is healthy. If the kubelet delays etcd's start because of earlier crashes (CrashLoopBackOff),
-    /// the cmdlet restarts the kubelet to end the delay. Restarting the kubelet stops no container. Specify a duration such as 90s or 5m,
-    /// or a number of seconds.
+    /// The timeout for each of the three waits in a member's restart. The cmdlet waits until the restart is safe, then until the kubelet
+    /// has started etcd, and then until the cluster is healthy. Specify a duration such as 90s or 5m, or a number of seconds. If the
+    /// kubelet delays etcd's start because of earlier crashes (CrashLoopBackOff), the cmdlet restarts the kubelet to end the delay.
+    /// Restarting the kubelet does not stop any container.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

@@ -8,10 +8,11 @@ namespace EtcdHa.Commands;
 
 /// <summary>Starts stopped members after host maintenance and waits until they are healthy.</summary>
 /// <remarks>
-/// <para>The cmdlet restores the manifest that Stop-EtcdMember moved, without changes. Healthy members are not affected. If an earlier run
-/// already started a member, the cmdlet only waits for it. If the whole cluster was stopped, start all members in one command.</para>
-/// <para>A member is refused if its data is missing, if it was removed from the cluster, or if the cluster was bootstrapped again. The
-/// error names the cmdlet that fixes the problem.</para>
+/// <para>Stop-EtcdMember moves a member's manifest out of the static pod folder. This cmdlet moves the unchanged manifest back. Healthy
+/// members are not affected. If the manifest is already back in place, the cmdlet only waits until the member is healthy. If the whole
+/// cluster was stopped, start all members in one command.</para>
+/// <para>The cmdlet refuses to start a member whose data is missing or that was removed from the cluster. It also refuses if the cluster
+/// was recreated while the member was stopped. In each case, the error names the cmdlet that fixes the problem.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberStatus for each member that was started.
 /// If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>

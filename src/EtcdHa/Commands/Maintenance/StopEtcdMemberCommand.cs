@@ -8,12 +8,13 @@ namespace EtcdHa.Commands;
 
 /// <summary>Stops members for host maintenance, such as patching or a reboot.</summary>
 /// <remarks>
-/// <para>A stopped member stays in the cluster. It stays stopped, even across reboots, until you run Start-EtcdMember. The cmdlet refuses
-/// to stop members if the others would not have a quorum.</para>
-/// <para>The cmdlet transfers the leadership, moves the manifest to /etc/kubernetes/etcd.yaml.stopped, and waits for etcd to exit. If etcd
-/// does not exit, the manifest is restored. No process is killed.</para>
-/// <para>Get-EtcdMember, Get-EtcdCluster and Compare-EtcdCluster report the member as stopped, and no plan starts it. While it is stopped,
-/// the cluster tolerates one failure fewer.</para>
+/// <para>A stopped member remains in etcd's member list. It stays stopped, even across reboots, until you run Start-EtcdMember. The cmdlet
+/// refuses to stop members if the remaining members would not have a quorum.</para>
+/// <para>If the member is the leader, the cmdlet first transfers the leadership to another member. The cmdlet then moves etcd's static pod
+/// manifest to /etc/kubernetes/etcd.yaml.stopped and waits for etcd to exit. If etcd does not exit, the cmdlet moves the manifest back. The
+/// cmdlet never kills a process.</para>
+/// <para>Get-EtcdMember, Get-EtcdCluster and Compare-EtcdCluster report the member as stopped. Applying a plan does not start the member.
+/// While the member is stopped, the number of failures that the cluster can tolerate is reduced by one.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberStatus for each member. If the operation
 /// fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>

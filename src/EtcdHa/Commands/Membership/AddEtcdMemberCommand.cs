@@ -11,13 +11,14 @@ namespace EtcdHa.Commands;
 /// <para>The cmdlet prepares the host and starts the member as a learner. A learner does not count toward the quorum, so a failure at this
 /// stage does not affect the cluster. To resume after a failure, run the same command again. If the learner never starts, the cmdlet
 /// removes it from the cluster.</para>
-/// <para>The learner is promoted when it is at most 1% of the Raft log entries behind and the cluster is stable. The cmdlet then verifies
-/// that all members have the same data. Running members are not restarted.</para>
-/// <para>Add members one at a time until the cluster has 3, 5 or 7. A cluster of 4 tolerates 1 failure, the same as a cluster of 3.</para>
-/// <para>You cannot add a member while another member is down. First replace that member with Repair-EtcdMember, or remove it. The cmdlet
-/// refuses clusters that run etcd 3.3 or earlier, because those versions do not support learners.</para>
-/// <para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to
-/// add the member to the API servers.</para>
+/// <para>The cmdlet promotes the learner to a voter when the cluster is stable and the learner has at least 99% of the Raft log entries.
+/// The cmdlet then verifies that all members have the same data. Running members are not restarted.</para>
+/// <para>Add members one at a time until the cluster has 3, 5 or 7 members. Avoid an even number: a cluster of 4 members tolerates only 1
+/// failure, the same as a cluster of 3.</para>
+/// <para>You cannot add a member while an existing member is down. First remove the failed member, or replace it with Repair-EtcdMember.
+/// The cmdlet refuses clusters that run etcd 3.3 or earlier, because those versions do not support learners.</para>
+/// <para>The Topology property of the returned object contains the new topology. The topology file and the staging folder are also updated.
+/// Afterwards, run Update-EtcdExternalConfig to add the new member to the etcd endpoints of the API servers.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_AddRemoveMember.</para>

@@ -12,8 +12,8 @@ public abstract class MembershipCommand : ProcedureCommand
     public EtcdStaleData StaleData { get; set; }
 
     /// <summary>
-    /// How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the
-    /// change. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster.
+    /// Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

@@ -8,21 +8,23 @@ namespace EtcdHa.Commands;
 
 /// <summary>Removes a member from a running cluster permanently and uninstalls it from its host.</summary>
 /// <remarks>
-/// <para>The cluster size decreases by one. A leader transfers its leadership first. The removal is refused if too few healthy members
-/// would remain. During a Corrupt alarm, it is also refused for a healthy member whose data matches the majority.</para>
-/// <para>On the host, the cmdlet removes the manifest from the manifest folder and waits for etcd to exit. It then renames the
-/// certificates, the kubelet files and the data. Nothing is deleted. If the host is unreachable, the cmdlet reports that; do not bring that
-/// host back online unchanged.</para>
-/// <para>A healthy member is stopped before it is removed, so that it finishes the requests that it has accepted. If stopping the member
-/// would lose the quorum, as in a cluster of two, the member is removed while it is running, with a warning. If the command is interrupted
-/// between the stop and the removal, run the command again, or run Start-EtcdMember.</para>
-/// <para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the
-/// key.</para>
+/// <para>The cluster size decreases by one. If the member is the leader, the leadership is first transferred to another member. The cmdlet
+/// refuses the removal if too few healthy members would remain. While etcd has a Corrupt alarm, the cmdlet also refuses to remove a healthy
+/// member that has the same data as the majority of the members.</para>
+/// <para>On the member's host, the cmdlet moves the etcd manifest out of the manifest folder and waits for etcd to exit. It then renames
+/// the certificates, the kubelet files and the etcd data. Nothing is deleted. If the host is unreachable, the cmdlet reports that it could
+/// not uninstall the member. In that case, do not bring the host back online with its old etcd installation.</para>
+/// <para>A healthy member is stopped before it is removed from etcd's member list, so that it can finish its pending requests. If stopping
+/// the member would break the quorum, as in a cluster of two, the cmdlet writes a warning and removes the member while it is still running.
+/// If the command is interrupted after the stop but before the removal, run the command again to finish the removal. To keep the member
+/// instead, run Start-EtcdMember.</para>
+/// <para>If the member's host stores the CA key, the cmdlet sets the topology's caKeyHost field to none. In that case, the staging folder
+/// must have a copy of the CA key, or the cmdlet refuses the removal.</para>
 /// <para>To uninstall a member from its host but keep it in the member list, use Uninstall-EtcdMember.</para>
-/// <para>To remove a member that is not in the topology, use -MemberId with the ID that Get-EtcdMember shows. Its host is not
-/// changed.</para>
-/// <para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to
-/// remove the member from the API servers.</para>
+/// <para>To remove a member that is not in the topology, use -MemberId with the ID that Get-EtcdMember shows. The cmdlet does not change
+/// the host of such a member.</para>
+/// <para>The cmdlet's output contains the new topology. The topology file and the staging folder are also updated. Afterwards, run
+/// Update-EtcdExternalConfig to remove the member from the API servers' list of etcd endpoints.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_AddRemoveMember.</para>
@@ -35,7 +37,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Remove a member that is not in the topology</summary>
 /// <code>$topology | Remove-EtcdMember -MemberId 8211f1d0f64f3269</code>
-/// <para>Use this for a member that was added with etcdctl. Get-EtcdMember shows it as NotInTopology.</para>
+/// <para>Use -MemberId for a member that was added with etcdctl. Get-EtcdMember shows such a member as NotInTopology.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Remove, "EtcdMember", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(EtcdOperation))]
@@ -53,8 +55,8 @@ public sealed class RemoveEtcdMemberCommand : ProcedureCommand
     public SwitchParameter FinishUpgrade { get; set; }
 
     /// <summary>
-    /// How long to wait until the member can be removed safely. The same timeout applies to waiting for a healthy cluster after the
-    /// removal. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// How long to wait for the cluster to reach a state in which the member can be removed safely. After the removal, the cmdlet waits up
+    /// to the same time for the cluster to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

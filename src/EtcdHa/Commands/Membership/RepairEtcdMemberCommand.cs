@@ -7,20 +7,23 @@ namespace EtcdHa.Commands;
 
 /// <summary>Replaces a dead host, or repairs a member whose data is lost or corrupt.</summary>
 /// <remarks>
-/// <para>The cmdlet removes the member from the cluster and adds it again, so that it copies the data from the other members. Its old data
-/// directory is renamed, not deleted. Until the member is a voter again, the cluster tolerates one failure fewer.</para>
-/// <para>Use it for a reinstalled host, a member that did not finish joining, or a wiped or damaged data directory ("has already been
-/// bootstrapped" or "tocommit … is out of range" in the etcd log). A member that is down but still has its data needs only to be
-/// started.</para>
-/// <para>A healthy member is repaired only if its data differs from the majority (see Compare-EtcdData). The Corrupt alarm is then
-/// cleared.</para>
-/// <para>The cmdlet first runs the checks of Test-EtcdHost and saves a verified snapshot in the staging folder. The snapshot contains every
-/// secret of the cluster. If the snapshot fails, nothing is changed; -SkipSnapshot skips it. To resume an interrupted repair, run the same
-/// command on any workstation that has the staging folder.</para>
-/// <para>With -Address, the member moves to a replacement host. It needs new certificates, which requires the CA key. If the old host is
-/// reachable, the member is uninstalled from it, as with Remove-EtcdMember. The member keeps its name, its arguments and any DNS name,
-/// which must resolve to the new host.</para>
-/// <para>The result contains the new topology. Run Update-EtcdExternalConfig to update the API servers.</para>
+/// <para>The cmdlet removes the member from the cluster and adds it again. The member then copies the data from the other members. Its old
+/// data directory is renamed, not deleted. Until the member is a voter again, the cluster tolerates one failure fewer.</para>
+/// <para>Use this cmdlet if a host was reinstalled, if a member did not finish joining the cluster, or if a data directory was wiped or
+/// damaged. With a wiped or damaged data directory, the etcd log shows "has already been bootstrapped" or "tocommit … is out of range". If
+/// a member is down but still has its data, start the member instead of repairing it.</para>
+/// <para>The cmdlet repairs a healthy member only if the member's data differs from the data that a majority of the members have (see
+/// Compare-EtcdData). After such a repair, the cmdlet clears etcd's Corrupt alarm.</para>
+/// <para>Before the repair, the cmdlet runs the checks of Test-EtcdHost and saves a verified etcd snapshot in the staging folder. The
+/// snapshot contains every secret of the cluster. If the snapshot cannot be saved, the cmdlet stops without changing anything. To repair
+/// without a snapshot, specify -SkipSnapshot. To resume an interrupted repair, run the same command on any workstation that has the staging
+/// folder.</para>
+/// <para>With -Address, the cmdlet moves the member to a replacement host. The member then needs new certificates, so the CA's private key
+/// must be available. If the old host is reachable, the cmdlet uninstalls the member from that host, as Remove-EtcdMember does. The member
+/// keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the name must resolve to the new
+/// host.</para>
+/// <para>The Topology property of the returned object contains the new topology. Afterwards, run Update-EtcdExternalConfig to update the
+/// etcd endpoints of the API servers.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_ReplaceHost.</para>

@@ -5,19 +5,19 @@ using EtcdHa.Core.Features.Membership;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Changes the IP address of a member or renames it, and keeps its data.</summary>
+/// <summary>Changes the IP address or the name of a member, and keeps the member's data.</summary>
 /// <remarks>
 /// <para>With -Address, the member moves to another IP address of the same host. With -NewName, the member is renamed. The member keeps
 /// its ID and its data, gets new certificates, and restarts once. The other members do not restart.</para>
-/// <para>The command is refused if the other members would not keep a quorum during the restart. If it is interrupted, run it again. To
-/// move a member to a different host, use Repair-EtcdMember -Address.</para>
+/// <para>The cmdlet refuses to continue if the cluster would lose its quorum while the member restarts. If the cmdlet is interrupted, run
+/// it again. To move a member to a different host, use Repair-EtcdMember -Address.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Change the address of a member</summary>
 /// <code>$topology = ($topology | Set-EtcdMember -Member infra1 -Address 10.0.1.7).Topology</code>
-/// <para>The host must already have the new address. The returned topology has the new address.</para>
+/// <para>The new address must already be assigned to the member's host. The cmdlet returns a topology that contains the new address.</para>
 /// </example>
 /// <example>
 /// <summary>Rename a member</summary>
@@ -38,8 +38,8 @@ public sealed class SetEtcdMemberCommand : MembershipCommand
     public string? NewName { get; set; }
 
     /// <summary>
-    /// Restarts the member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it
-    /// accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.
+    /// Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during
+    /// a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }

@@ -10,22 +10,25 @@ namespace EtcdHa.Commands;
 
 /// <summary>Runs preflight checks on every host and tests the network connections between the hosts.</summary>
 /// <remarks>
-/// <para>Problems come first, followed by one row per host that counts the passed checks. -Detailed returns every check. An unreachable
-/// host gets one row with the reason, and the other hosts are still checked.</para>
-/// <para>The severity Error means that the cluster cannot be built or would lose data. Warning means that the cluster can be built, but you
-/// should review the finding. Each row includes a remedy. about_EtcdHa_Errors explains the ErrorId of a row.</para>
-/// <para>The system checks cover SSH, sudo, the shell, systemd, the member's address, swap, the host name (which is part of the pod name),
-/// cgroups, inotify limits, SELinux and AppArmor. The clock is compared with the median of all hosts, corrected for the response
-/// time.</para>
-/// <para>The software checks cover the kubelet and its version, kubeadm (if needed), the container runtime and its cgroup driver, the etcd
-/// image and the sandbox image.</para>
-/// <para>The resource checks cover the client, peer and metrics ports, free disk space and inodes, disk write latency, and write access for
-/// root. The cmdlet also reports existing data (by member ID and cluster ID), certificates, and files in the manifest folder.</para>
-/// <para>Each host tests its connection to the client port and peer port of every other host. If a host has no manifest and nothing listens
-/// on such a port, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds.</para>
-/// <para>The write tests create and remove directories named .etcdha.*, but never in the manifest folder. Nothing is pulled, installed or
-/// configured.</para>
-/// <para>The hosts of one cluster are always checked together, even if they exceed -ThrottleLimit.</para>
+/// <para>The output lists the problems first. After the problems, one row per host shows how many checks passed. With -Detailed, the cmdlet
+/// returns a row for every check. If a host is unreachable, one row explains why, and the other hosts are still checked.</para>
+/// <para>The severity Error means that the cluster cannot be built or would lose data. The severity Warning means that the cluster can be
+/// built, but you should review the finding. Each problem includes a remedy. To look up the ErrorId of a problem, see
+/// about_EtcdHa_Errors.</para>
+/// <para>The system checks cover SSH, sudo, the shell, systemd, the member's address, swap, cgroups, inotify limits, SELinux and AppArmor.
+/// The host name is checked too, because it becomes part of the etcd pod's name. Each host's clock is compared with the median time of all
+/// hosts. This comparison allows for the time that each host takes to respond.</para>
+/// <para>The software checks cover the kubelet and its version, the container runtime and its cgroup driver, the etcd image and the sandbox
+/// (pause) image. kubeadm is checked if the installation needs it.</para>
+/// <para>The resource checks cover etcd's client, peer and metrics ports, free disk space, free inodes and disk write latency. They also
+/// test that root has write access. In addition, the cmdlet reports existing etcd data with its member ID and cluster ID, existing
+/// certificates, and any files in the static pod manifest folder.</para>
+/// <para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing
+/// may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45
+/// seconds.</para>
+/// <para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest
+/// folder. The cmdlet does not pull images, install software or change any configuration.</para>
+/// <para>All hosts of one cluster are checked at the same time, even if the number of hosts exceeds -ThrottleLimit.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -36,13 +39,14 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Continue only if all hosts pass</summary>
 /// <code>if (-not ($topology | Test-EtcdHost -Quiet)) { exit 1 }</code>
-/// <para>Returns $true if no check found an error. Warnings do not affect the result.</para>
+/// <para>With -Quiet, the cmdlet returns $true if no check found an error. Warnings do not affect the result.</para>
 /// </example>
 /// <example>
 /// <summary>Measure the disk latency</summary>
 /// <code>$topology | Test-EtcdHost -Detailed | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member):
 /// $($_.Value.TotalMilliseconds) ms" }</code>
-/// <para>Shows the 99th percentile of small synchronous writes in the file system of each data directory.</para>
+/// <para>Shows the 99th percentile latency of small synchronous writes. The latency is measured on the file system that holds each member's
+/// data directory.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdHost", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdHostCheck), ParameterSetName = [Rows])]

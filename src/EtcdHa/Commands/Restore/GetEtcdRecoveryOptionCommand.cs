@@ -5,15 +5,16 @@ using EtcdHa.Paths;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// Lists the disaster recovery options for a cluster that has lost members or its quorum, and the data that each option loses.
+/// Lists the disaster recovery options for a cluster that has lost members or its quorum, and shows which data each option would lose.
 /// </summary>
 /// <remarks>
-/// <para>The best option is listed first. Starting a host or its kubelet again loses no data, so it always comes first. The next options
-/// restore the data on a member's host or a snapshot in -BackupPath.</para>
-/// <para>The Command property of each option has the command to run. For members that Stop-EtcdMember stopped, use Start-EtcdMember
-/// instead. The cmdlet changes nothing.</para>
-/// <para>The revision, Raft index and term are read from each database, even if etcd is not running. The newest data comes first. A
-/// snapshot whose member addresses differ from the topology is listed last, for information only.</para>
+/// <para>The best option is listed first. If a stopped host or kubelet can be started again, that option is the best, because it loses no
+/// data. The remaining options restore the cluster, either from a member's data directory or from a snapshot in -BackupPath.</para>
+/// <para>This cmdlet changes nothing. To use an option, run the command in its Command property. If you stopped a member with
+/// Stop-EtcdMember, start that member with Start-EtcdMember instead.</para>
+/// <para>The cmdlet reads the etcd revision, Raft index and Raft term from each member's database, even if etcd is not running. Among the
+/// restore options, the one with the newest data is listed first. If the member addresses in a snapshot differ from those in the topology,
+/// that snapshot is listed last, for information only.</para>
 /// <para>See about_EtcdHa_DisasterRecovery.</para>
 /// </remarks>
 /// <example>

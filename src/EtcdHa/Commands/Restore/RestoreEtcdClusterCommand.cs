@@ -9,22 +9,24 @@ namespace EtcdHa.Commands;
 
 /// <summary>Restores a cluster from a backup snapshot or from a surviving member, for disaster recovery after the quorum is lost.</summary>
 /// <remarks>
-/// <para>A restore is the last resort, because it loses everything that was written after the snapshot. Run Get-EtcdRecoveryOption first to
-/// compare the options.</para>
-/// <para>The restore is refused if the cluster still has a quorum, or if enough members have their data to regain it. It is also refused if
-/// a host is unreachable and not named with -LostMember, because an old member must never contact the restored cluster.</para>
-/// <para>The cmdlet verifies the snapshot before it changes anything. It then restores the data next to the old data on every host, with
-/// the restore tool in the member's etcd image. When all hosts are ready, it stops the old members, renames their data directories, and
-/// starts all members together with a new cluster token.</para>
-/// <para>Finally, it verifies that the member list is correct, all members have the same data, no alarm is active, and each member accepts
-/// a write.</para>
-/// <para>With -FromMember, the member is stopped and its data is verified on the workstation. This temporarily needs space in the staging
-/// folder.</para>
-/// <para>The revision is raised to a 14-digit number that is based on the workstation's clock. Clients that watch keys therefore never see
-/// the revision decrease, even if you restore the same snapshot twice.</para>
-/// <para>Kubernetes components cache data from before the restore. The command restarts the API servers on the topology's control plane
-/// hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers
-/// that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</para>
+/// <para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run
+/// Get-EtcdRecoveryOption first to compare the ways to recover the cluster.</para>
+/// <para>The cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have
+/// their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that
+/// an old member on that host must never contact the restored cluster.</para>
+/// <para>The cmdlet verifies the snapshot before it changes anything. On every host, the cmdlet then restores the snapshot into a new
+/// directory next to the old data, using the restore tool in the member's etcd image. When all hosts have the restored data, the cmdlet
+/// stops the old members and renames their data directories. It then starts all members together with a new initial-cluster-token.</para>
+/// <para>Finally, the cmdlet verifies that the member list is correct, all members have the same data, no alarm is active, and each member
+/// accepts a write.</para>
+/// <para>With -FromMember, the cmdlet stops the surviving member and verifies a copy of that member's data on the workstation. The copy
+/// temporarily needs disk space in the staging folder.</para>
+/// <para>The cmdlet raises the etcd revision of the restored data to a 14-digit number that is based on the workstation's clock. Clients
+/// that watch etcd keys therefore never see the revision decrease, even if you restore the same snapshot twice.</para>
+/// <para>Kubernetes components must be restarted, because their caches hold data from before the restore. The cmdlet restarts the API
+/// servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to
+/// restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. You must restart the controller
+/// managers, schedulers and kubelets yourself. A warning shows the commands for those restarts.</para>
 /// <para>To resume an interrupted restore, run the same command on any workstation that has the staging folder.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
@@ -43,7 +45,8 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Restore from the only member that still has its data</summary>
 /// <code>$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName prod -LostMember infra2</code>
-/// <para>The host of infra2 is lost. When you have a replacement host, add the member again with Repair-EtcdMember.</para>
+/// <para>Restores the cluster from the data of infra0. The host of infra2 is lost. When you have a replacement host, add infra2 again with
+/// Repair-EtcdMember.</para>
 /// </example>
 [Cmdlet(
     VerbsData.Restore, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
@@ -88,7 +91,7 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
 
     /// <summary>
     /// Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's
-    /// --skip-hash-check. A damaged file is still refused.
+    /// --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.
     /// </summary>
     [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
     public SwitchParameter SkipHashCheck { get; set; }

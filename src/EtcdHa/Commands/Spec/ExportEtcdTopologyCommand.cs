@@ -10,9 +10,10 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed key order. It contains only values that differ from
 /// the defaults, and no secrets. The same topology always produces the same file.</para>
-/// <para>Unless you use -NoSchema, the cmdlet also writes etcd-topology.schema.json next to the file, for use by editors.</para>
-/// <para>An existing file that describes the same topology is not changed. With -Force, a file that describes another topology is edited
-/// in place and keeps its comments and line endings.</para>
+/// <para>Unless you use -NoSchema, the cmdlet also writes the JSON schema etcd-topology.schema.json to the same folder. Text editors can
+/// use the schema to validate the YAML file.</para>
+/// <para>If the YAML file already exists and describes the same topology, it is not changed. If the file describes a different topology,
+/// use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</para>
 /// </remarks>
 /// <example>
 /// <summary>Write a topology file</summary>

@@ -6,14 +6,16 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Computes the member IDs, cluster ID, URLs and image from a topology, even before the cluster exists.</summary>
+/// <summary>
+/// Computes a cluster's member IDs, cluster ID, member URLs and etcd image name from its topology. The cluster does not have to exist yet.
+/// </summary>
 /// <remarks>
-/// <para>etcd derives a member ID from the peer URLs and the initial-cluster-token, and the cluster ID from the member IDs. You can compare
-/// the computed IDs with those in etcdctl output, logs, or Test-EtcdClusterHealth.</para>
-/// <para>A cluster keeps the ID that it got at bootstrap. The ID of a member that was added later cannot be computed.</para>
-/// <para>The topology comes from the pipeline, from a file, or by default from the staging folder. If the topology has no token yet, the
-/// token in the staging folder is used; without a token, there are no IDs. You can pipe the result to any cmdlet that takes a
-/// topology.</para>
+/// <para>etcd derives each member ID from the member's peer URLs and the initial-cluster-token. It derives the cluster ID from the member
+/// IDs. You can compare the computed IDs with the IDs that etcdctl, the etcd logs and Test-EtcdClusterHealth show.</para>
+/// <para>A cluster keeps the ID that it got at bootstrap. The ID of a member that was added after bootstrap cannot be computed.</para>
+/// <para>You can pipe in a topology or specify a topology file. By default, the cmdlet reads the topology from the staging folder. If the
+/// topology has no initial-cluster-token yet, the cmdlet uses the token in the staging folder. If that folder has no token either, the
+/// cmdlet cannot compute the IDs. You can pipe the output to any cmdlet that takes a topology.</para>
 /// </remarks>
 /// <example>
 /// <summary>Get the IDs of the cluster in the default staging folder</summary>
@@ -52,8 +54,9 @@ public sealed class GetEtcdMemberIdentityCommand : PSCmdlet
     public string[] Path { get; set; } = [];
 
     /// <summary>
-    /// The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The
-    /// default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.
+    /// The staging folder to read the topology from. If you pass a topology to the cmdlet, the cmdlet reads only the initial-cluster-token
+    /// from this folder. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is
+    /// ./etcd-staging.
     /// </summary>
     [Parameter(ParameterSetName = OfStaging)]
     [Parameter(ValueFromPipelineByPropertyName = true, ParameterSetName = OfTopology)]

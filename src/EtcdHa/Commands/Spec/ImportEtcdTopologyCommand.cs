@@ -7,9 +7,10 @@ namespace EtcdHa.Commands;
 
 /// <summary>Reads and validates a topology file.</summary>
 /// <remarks>
-/// <para>The file is YAML. Editors can use etcd-topology.schema.json for validation and completion. An unknown, misspelled, duplicate or
-/// wrongly typed field causes an error with its line and column.</para>
-/// <para>The cmdlet runs the same checks as New-EtcdTopology. Relative paths in the file are resolved from the folder of the file.</para>
+/// <para>A topology file is written in YAML. Text editors can use the schema etcd-topology.schema.json for validation and completion. If a
+/// field is unknown, misspelled, duplicated or of the wrong type, the cmdlet reports an error with the field's line and column.</para>
+/// <para>The cmdlet validates the topology in the same way as New-EtcdTopology. Relative paths in the file are relative to the folder that
+/// contains the file.</para>
 /// </remarks>
 /// <example>
 /// <summary>Read a topology file</summary>
@@ -20,8 +21,8 @@ namespace EtcdHa.Commands;
 /// <summary>Check several clusters that share a CA</summary>
 /// <code>Import-EtcdTopology ./clusters/*.yaml | Test-EtcdClusterHealth -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath
 /// ./client.key</code>
-/// <para>Returns the health of every cluster in the folder. If each cluster has its own CA, check each one separately with its
-/// -StagingPath.</para>
+/// <para>Returns the health of every cluster that has a topology file in ./clusters. If the clusters have different CAs, run
+/// Test-EtcdClusterHealth once for each cluster, and pass that cluster's staging folder with -StagingPath.</para>
 /// </example>
 [Cmdlet(VerbsData.Import, "EtcdTopology", DefaultParameterSetName = ByPath)]
 [OutputType(typeof(EtcdTopology))]

@@ -6,10 +6,10 @@ namespace EtcdHa.Commands;
 
 /// <summary>Creates a member definition with a name, an address and SSH settings, for use in a topology.</summary>
 /// <remarks>
-/// <para>The cmdlet validates the member against the rules of kubeadm and etcd. It does not connect to the host. Pipe the members to
-/// New-EtcdTopology.</para>
-/// <para>You can pipe CSV rows that have the columns Name and Address: Import-Csv hosts.csv | New-EtcdMember. An empty cell selects the
-/// default. Separate several SANs in a cell with semicolons.</para>
+/// <para>The cmdlet validates the member against the rules of kubeadm and etcd. It does not connect to the member's host. To create a
+/// topology, pipe the member definitions to New-EtcdTopology.</para>
+/// <para>You can also create members from CSV rows that have the columns Name and Address: Import-Csv hosts.csv | New-EtcdMember. If a cell
+/// is empty, the corresponding parameter keeps its default value. To list several SANs in one cell, separate them with semicolons.</para>
 /// </remarks>
 /// <example>
 /// <summary>Define a member with an IPv4 address</summary>
@@ -19,12 +19,13 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Define a member with an IPv6 address</summary>
 /// <code>New-EtcdMember infra0 fd00:10::6 -ServerCertSan infra0.example.com</code>
-/// <para>The server certificate is also valid for the DNS name.</para>
+/// <para>The member's server certificate will be valid for infra0.example.com as well as for the IPv6 address.</para>
 /// </example>
 /// <example>
 /// <summary>Expose metrics on the member's address</summary>
 /// <code>New-EtcdMember infra0 10.0.0.6 -ExtraArg 'listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381'</code>
-/// <para>Prometheus can then read the metrics from outside the host. The kubelet's probes still use the first URL.</para>
+/// <para>Prometheus can then read the metrics from outside the host. The kubelet's probes still use the first URL,
+/// http://127.0.0.1:2381.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdMember")]
 [OutputType(typeof(EtcdMember))]
@@ -88,16 +89,17 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
 
     /// <summary>
     /// Extra etcd arguments for this member, as name=value strings or a hashtable such as @{ 'listen-metrics-urls' =
-    /// 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. They follow the topology's arguments and override those with the same name.
+    /// 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. These arguments are added after the topology's extra arguments. If the topology sets
+    /// an argument with the same name, the member's value is used.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), Alias("ExtraArgs")]
     [ArgumentCompleter(typeof(EtcdFlagCompleter)), CsvCell(OfPairs = true), EtcdArgumentTransformation]
     public EtcdNameValue[]? ExtraArg { get; set; }
 
     /// <summary>
-    /// Extra environment variables for this member's etcd container. They override the topology's variables with the same name. Use
-    /// NAME=value, @{ NAME = value }, or @{ Name = 'POD_IP'; FieldPath = 'status.podIP' } for a pod field. Requires the kubeadm API
-    /// v1beta4.
+    /// Extra environment variables for this member's etcd container. They override the topology's variables with the same name. To set a
+    /// fixed value, use NAME=value or @{ NAME = value }. To take the value from a pod field, use a hashtable such as @{ Name = 'POD_IP';
+    /// FieldPath = 'status.podIP' }. This parameter requires kubeadm API version v1beta4.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), Alias("ExtraEnvs"), CsvCell(OfPairs = true), EtcdVariableTransformation]
     public EtcdEnvironmentVariable[]? ExtraEnv { get; set; }

@@ -11,10 +11,11 @@ namespace EtcdHa.Commands;
 /// <summary>Creates a topology, which describes the members and settings of a cluster.</summary>
 /// <remarks>
 /// <para>The cmdlet validates names, addresses, ports, versions, SANs and validity periods. It does not connect to any host.</para>
-/// <para>By default, each new cluster gets a unique initial-cluster-token. If two clusters had the same addresses and token, they would
-/// have the same cluster ID and member IDs. A member with leftover data from the first cluster could then join the second.</para>
-/// <para>The staging folder stores the token, so a script produces the same files when you run it again. -NoInitialClusterToken omits the
-/// token, as the kubeadm HA etcd guide does.</para>
+/// <para>By default, each new cluster gets a unique initial-cluster-token. Without a unique token, two clusters with the same addresses
+/// would have the same cluster ID and member IDs. A member with leftover data from the first cluster could then join the second
+/// cluster.</para>
+/// <para>The token is saved in the staging folder and reused, so your script produces the same files each time you run it. To create a
+/// cluster without a token, as the kubeadm HA etcd guide does, use -NoInitialClusterToken.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -25,7 +26,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Read the members from a CSV file and use a jump host</summary>
 /// <code>Import-Csv ./hosts.csv | New-EtcdTopology -Ssh @{ UserName = 'ubuntu'; IdentityFile = '~/.ssh/etcd'; JumpHost = 'bastion' }</code>
-/// <para>The file has the columns Name and Address. All hosts are reached through bastion.</para>
+/// <para>The CSV file has the columns Name and Address. All hosts are reached through the jump host named bastion.</para>
 /// </example>
 /// <example>
 /// <summary>Keep the topology in a file</summary>
@@ -141,9 +142,9 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public string? ConfigPath { get; set; }
 
     /// <summary>
-    /// The format of the kubelet's configuration. Flags113, Flags115 and Flags123 put flags in the systemd drop-in, as for Kubernetes 1.13,
-    /// 1.15 and 1.23. ConfigFile uses a KubeletConfiguration file, as for 1.27 and later. Auto (the default) chooses by the kubelet version
-    /// on the host.
+    /// Specifies how the kubelet is configured. The values Flags113, Flags115 and Flags123 write command-line flags to the systemd drop-in.
+    /// They use the flags for Kubernetes 1.13, 1.15 and 1.23, respectively. The value ConfigFile writes a KubeletConfiguration file, which
+    /// is the format for Kubernetes 1.27 and later. With Auto (the default), the kubelet version on the host determines the format.
     /// </summary>
     [Parameter]
     public EtcdKubeletGeneration Generation { get; set; }
@@ -165,8 +166,9 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public IDictionary? KubeletSetting { get; set; }
 
     /// <summary>
-    /// How long etcd has to become healthy after it starts, before the kubelet restarts it. Specify a TimeSpan or a duration such as 4m
-    /// (the default). This is kubeadm's timeouts.controlPlaneComponentHealthCheck, or apiServer.timeoutForControlPlane before v1beta4.
+    /// How long etcd may take to become healthy after it starts. If etcd takes longer, the kubelet restarts it. Specify a TimeSpan or a
+    /// duration such as 4m (the default). The corresponding kubeadm setting is timeouts.controlPlaneComponentHealthCheck. Before the
+    /// kubeadm API v1beta4, that setting was apiServer.timeoutForControlPlane.
     /// </summary>
     [Parameter, DurationTransformation]
     public TimeSpan HealthCheckTimeout { get; set; } = TimeSpan.FromMinutes(4);
@@ -206,8 +208,11 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter, SshSettings, ValidateNotNull, PSDefaultValue(Help = "from ~/.ssh/config")]
     public EtcdSshSettings Ssh { get; set; } = new();
 
-    /// <summary>The control plane hosts: [user@]host[:port], or the result of New-EtcdSshTarget. Certificate renewal, CA rotation, status
-    /// and reports include them. Copy-EtcdClientFiles also adds the hosts that it copies to.</summary>
+    /// <summary>
+    /// The Kubernetes control plane hosts that use this etcd cluster. Specify each host as [user@]host[:port] or as an object from
+    /// New-EtcdSshTarget. The cmdlets for certificate renewal, CA rotation, status and reports also connect to these hosts. When
+    /// Copy-EtcdClientFiles copies files to a host, it adds that host to this list.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
     [ArgumentCompleter(typeof(SshHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
@@ -260,8 +265,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public EtcdHostKeyPolicy? HostKeyPolicy { get; set; }
 
     /// <summary>
-    /// The time limit for connecting and logging in over SSH. It applies to every host that has no such limit in its own SSH settings.
-    /// Specify a duration such as 90s or 5m, or a number of seconds.
+    /// The time limit for connecting and logging in over SSH. A host's own SSH settings can override this limit. Specify a duration such as
+    /// 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter(DontShow = true), Duration, PSDefaultValue(Help = "30s")]
     public TimeSpan? ConnectTimeout { get; set; }
@@ -274,8 +279,9 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public TimeSpan? CommandTimeout { get; set; }
 
     /// <summary>
-    /// Specifies how commands get root privileges. Auto uses no sudo for root; for other users it uses sudo -n, or the sudo password if one
-    /// is given and sudo requires it. NonInteractive uses only sudo -n. Password sends the password to sudo. None does not use sudo.
+    /// Specifies how commands get root privileges on the hosts. With NonInteractive, commands run with sudo -n. With Password, the sudo
+    /// password is sent to sudo. With None, sudo is not used. With Auto, sudo is used only if the SSH user is not root. Auto sends the sudo
+    /// password if you gave one and sudo requires it, and uses sudo -n in all other cases.
     /// </summary>
     [Parameter(DontShow = true), PSDefaultValue(Help = "Auto")]
     public EtcdSudoMode? SudoMode { get; set; }

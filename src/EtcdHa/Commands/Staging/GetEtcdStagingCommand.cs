@@ -4,10 +4,10 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Lists staging folders with their cluster, private keys, snapshots and certificate expiration dates.</summary>
+/// <summary>Lists staging folders, and shows each folder's cluster, private keys, snapshots and certificate expiration dates.</summary>
 /// <remarks>
-/// <para>A staging folder holds the configurations, certificates and keys of a cluster on the workstation, before they are copied to the
-/// hosts. You can pipe the result to any cmdlet that takes a topology and a staging folder.</para>
+/// <para>A staging folder is a folder on the workstation. It holds a cluster's configurations, certificates and keys before they are copied
+/// to the hosts. You can pipe the output of Get-EtcdStaging to any cmdlet that takes a topology and a staging folder.</para>
 /// </remarks>
 /// <example>
 /// <summary>Find staging folders</summary>

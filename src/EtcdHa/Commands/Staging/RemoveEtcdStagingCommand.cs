@@ -5,16 +5,17 @@ using EtcdHa.Paths;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// Removes the private keys and etcd snapshots from a staging folder. With -All, removes all files that EtcdHa wrote there.
+/// Removes the private keys and etcd snapshots from a staging folder. With -All, the cmdlet removes all files that EtcdHa wrote there.
 /// </summary>
 /// <remarks>
 /// <para>By default, the cmdlet removes the members' private keys and the CA key. It keeps the certificates and configurations, so that
 /// Test-EtcdMemberFiles can still compare them with the files on the hosts.</para>
-/// <para>The CA key cannot be re-created, and you need it to renew certificates. Use -KeepCaKey, or make sure that you have a copy on the
-/// first member's host or in secure storage.</para>
-/// <para>Repairs, upgrades and CA rotations save safety snapshots of etcd in the staging folder. The cmdlet always removes these snapshots,
-/// because they hold every secret of the cluster. To keep a snapshot, move it out of the folder first.</para>
-/// <para>-All also removes the configurations, certificates and topology. Files that EtcdHa did not write are kept.</para>
+/// <para>The CA key cannot be re-created, and you need it to renew certificates. Either use -KeepCaKey, or make sure that a copy of the CA
+/// key exists on the first member's host or in secure storage.</para>
+/// <para>Repairs, upgrades and CA rotations save etcd snapshots in the staging folder as a precaution. The cmdlet always removes these
+/// snapshots, because they hold every secret of the cluster. To keep a snapshot, move it out of the folder first.</para>
+/// <para>With -All, the cmdlet also removes the configurations, the certificates and the staging folder's copy of the topology. Files that
+/// EtcdHa did not write are kept.</para>
 /// </remarks>
 /// <example>
 /// <summary>Remove all private keys</summary>

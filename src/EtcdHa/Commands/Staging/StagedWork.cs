@@ -7,10 +7,10 @@ namespace EtcdHa.Commands;
 internal static class StagedWork
 {
     /// <summary>
-    /// Saves each cluster's topology in its staging folder, and returns the members cluster by cluster. Before a topology is saved, this
-    /// method makes sure that the topology has an initial-cluster-token.
+    /// Groups the given members by cluster, and saves each cluster's topology in that cluster's staging folder. If a topology has no
+    /// initial-cluster-token, a token is added before the topology is saved.
     /// </summary>
-    /// <returns>The members. Each refers to the saved topology, which includes the token.</returns>
+    /// <returns>The given members, ordered by cluster. Each member refers to its saved topology, including the token.</returns>
     public static IEnumerable<MemberWork> Begin(IReadOnlyList<MemberWork> members, CancellationToken cancellationToken)
     {
         foreach (IGrouping<string, MemberWork> cluster in members.GroupBy(w => w.StagingPath))

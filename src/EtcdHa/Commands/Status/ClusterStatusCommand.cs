@@ -25,9 +25,9 @@ public abstract class ClusterStatusCommand : SshCommand
     public string[] BackupPath { get; set; } = [];
 
     /// <summary>
-    /// Connects to the members through SSH. The cmdlet logs in to the hosts only if this switch or the topology's throughSsh is set. If the
-    /// staging folder has no client certificate, the certificate on a member's host is used. If your SSH key is encrypted, pass
-    /// -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.
+    /// Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect. If the
+    /// staging folder has no client certificate, the cmdlet then reads a client certificate from a member's host. If your SSH key is
+    /// encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.
     /// </summary>
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }

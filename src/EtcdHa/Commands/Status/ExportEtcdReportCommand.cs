@@ -12,17 +12,20 @@ namespace EtcdHa.Commands;
 
 /// <summary>Creates an audit report of a cluster as an HTML page or a JSON file.</summary>
 /// <remarks>
-/// <para>The cmdlet inspects every host and queries every endpoint. It changes nothing on the hosts. The report starts with a summary:
+/// <para>The cmdlet inspects every host and queries every etcd member. It changes nothing on the hosts. The report starts with a summary:
 /// whether the cluster is healthy, what needs attention, and which certificate expires first.</para>
-/// <para>The details include the topology; health with Raft terms and indexes; member and cluster IDs; the versions of etcd, the kubelet
-/// and the container runtime; the image digest; each certificate's serial number, names and expiration date; and each file's hash, owner
-/// and mode. The report also records who created it, where and when.</para>
-/// <para>The report contains no secrets. It has only the hashes of key files and the names of extra environment variables, and it omits
-/// passwords in extra arguments. The HTML page is self-contained and works offline.</para>
-/// <para>Unless you use -NoSchema, etcd-report.schema.json is written next to the JSON file. Within a major schemaVersion, keys are only
-/// added.</para>
-/// <para>A host that cannot be inspected causes an error, and the report shows the reason. Without a client certificate, the health check
-/// is skipped with a warning. Use -CaPath, -CertificatePath and -KeyPath to provide one. The report always covers the whole cluster.</para>
+/// <para>After the summary, the report shows the topology, the member and cluster IDs, and each member's health, Raft term and Raft index.
+/// It shows the digest of the etcd image and the versions of etcd, the kubelet and the container runtime. For each certificate, it lists
+/// the serial number, names and expiration date. For each inspected file, it lists the hash, owner and mode. The report also records who
+/// created it, where and when.</para>
+/// <para>The report contains no secrets. For private key files, it shows only hashes. For extra environment variables, it shows only the
+/// names. Passwords in etcd's extra arguments are omitted. The HTML page is self-contained and works offline.</para>
+/// <para>Unless you use -NoSchema, the cmdlet writes the JSON schema etcd-report.schema.json next to the JSON report. Future reports may
+/// have additional JSON properties. Existing properties are not removed or renamed unless the major number of the report's schemaVersion
+/// changes.</para>
+/// <para>If a host cannot be inspected, the cmdlet writes an error, and the report shows the reason. If no etcd client certificate is
+/// available, the cmdlet skips the health check and writes a warning. To provide a client certificate, use -CaPath, -CertificatePath and
+/// -KeyPath. The report always covers the whole cluster.</para>
 /// </remarks>
 /// <example>
 /// <summary>Create an HTML report and a JSON report</summary>
@@ -33,7 +36,7 @@ namespace EtcdHa.Commands;
 /// <summary>Create a report without a staging folder</summary>
 /// <code>Import-EtcdTopology ./etcd.yaml | Export-EtcdReport -Path ./audit.html -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath
 /// ./client.key</code>
-/// <para>Queries the endpoints as a client with this certificate.</para>
+/// <para>Connects to the etcd members with the client certificate in client.crt.</para>
 /// </example>
 /// <example>
 /// <summary>Find certificates that expire in the next 90 days</summary>

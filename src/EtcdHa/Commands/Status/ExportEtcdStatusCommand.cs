@@ -7,21 +7,25 @@ namespace EtcdHa.Commands;
 
 /// <summary>Exports the status of clusters for monitoring, as JSON, Prometheus metrics, or Nagios plugin output.</summary>
 /// <remarks>
-/// <para>The cmdlet returns one string for all clusters. With -Path, it writes a file instead and replaces any existing file
-/// atomically.</para>
-/// <para>A cmdlet cannot set $LASTEXITCODE, so the string has an ExitCode property for monitoring plugins. 0 means that all clusters are
-/// Ok. 1 (warning) means that a cluster is Degraded or AtRisk. 2 (critical) means that a cluster has lost its quorum or has an alarm. 3
-/// (unknown) means that a cluster is Unknown and none is critical, or that there was no input.</para>
-/// <para>JSON: schemaVersion stays 1 as long as keys are only added. clusters has one object for each cluster, the most severe first. Its
-/// keys are cluster (the name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance,
-/// leader, versions, advisories, dbSize, dbSizeQuota (bytes), lag (entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms,
-/// pendingMembers, and time (of the query). Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</para>
-/// <para>Prometheus: the gauges are named etcdha_cluster_… and have the labels cluster and endpoint. Unknown values have no sample.
-/// etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use
-/// etcdha_cluster_checked_timestamp_seconds to detect a file that is no longer updated.</para>
-/// <para>Nagios: the first line has the number of clusters in each state. Its performance data has the lowest fault tolerance, the largest
-/// lag, the fullest database, and the days until the first certificate expires. With several clusters, one more line follows for each
-/// cluster that is not Ok.</para>
+/// <para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is
+/// replaced atomically.</para>
+/// <para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that
+/// all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has
+/// lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code
+/// is also 3 if the cmdlet received no input.</para>
+/// <para>The JSON output has a key named schemaVersion. Its value stays 1 as long as later EtcdHa releases only add keys. The key named
+/// clusters holds one object for each cluster, starting with the cluster in the worst state. Unknown values are null. Times are in UTC,
+/// such as 2026-12-23T08:15:00Z.</para>
+/// <para>Each JSON cluster object has these keys: cluster (the cluster's name), endpoint (the first member's client URL), clusterId, state,
+/// reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize and dbSizeQuota (in bytes), lag (in Raft entries),
+/// certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (when the cluster was queried).</para>
+/// <para>The Prometheus output consists of gauges whose names start with etcdha_cluster_. The gauges have two labels, "cluster" and
+/// "endpoint". A sample is omitted if its value is unknown. The gauge etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for
+/// Unknown, and 4 for NoQuorum. Use the gauge etcdha_cluster_checked_timestamp_seconds to detect a metrics file that is no longer
+/// updated.</para>
+/// <para>The first line of the Nagios output shows the number of clusters in each state. The performance data on that line shows the lowest
+/// fault tolerance, the largest replication lag, the usage of the fullest database, and the days until the first certificate expires. If
+/// there are several clusters, one more line follows for each cluster that is not Ok.</para>
 /// <para>See about_EtcdHa_UnattendedJobs.</para>
 /// </remarks>
 /// <example>
@@ -30,14 +34,14 @@ namespace EtcdHa.Commands;
 /// $status = Get-Item ./etcd.yaml | Get-EtcdCluster -ErrorVariable failed | Export-EtcdStatus -Format Nagios;
 /// if ($failed -and $status.ExitCode -ne 2) { "ETCD UNKNOWN - $failed"; exit 3 };
 /// $status; exit $status.ExitCode</code>
-/// <para>Save this as a script and run it with pwsh -File. It prints the status and exits with 0, 1, 2 or 3. It also exits with 3 if the
-/// module or a topology cannot be loaded.</para>
+/// <para>Save this code as a script and run it with pwsh -File. The script prints the status and exits with 0, 1, 2 or 3. If the module or
+/// a topology cannot be loaded, the script exits with 3.</para>
 /// </example>
 /// <example>
 /// <summary>Export metrics for Prometheus</summary>
 /// <code>$topology | Get-EtcdCluster | Export-EtcdStatus -Format Prometheus -Path ./etcd.prom</code>
-/// <para>Run this every minute and write to node_exporter's --collector.textfile.directory. A cluster whose topology cannot be read has no
-/// samples, so also alert on absent(etcdha_cluster_state).</para>
+/// <para>Run this command every minute, with a path in node_exporter's --collector.textfile.directory. If a cluster's topology cannot be
+/// read, the file has no samples for that cluster. To detect this, also alert on absent(etcdha_cluster_state).</para>
 /// </example>
 /// <example>
 /// <summary>Export the status as JSON</summary>

@@ -2,33 +2,38 @@ using EtcdHa.Core.Cluster.Etcd;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Formats health results like etcdctl output, with its exit code, for scripts that were written for etcdctl.</summary>
+/// <summary>
+/// Converts health check results into the text and exit code that etcdctl would produce, for scripts that expect etcdctl.
+/// </summary>
 /// <remarks>
-/// <para>The style V3 matches etcdctl endpoint health: "… is healthy: successfully committed proposal: took = 12.1ms", followed by "Error:
-/// unhealthy cluster" if an endpoint is unhealthy. The exit code is 0 or 1. -Output corresponds to the -w option.</para>
-/// <para>The style V2 matches etcdctl cluster-health in the old kubeadm guide. It has one line for each member, sorted by ID, followed by
-/// "cluster is healthy", "cluster is degraded" or "cluster is unavailable". The exit code is 0 or 5.</para>
-/// <para>The cmdlet returns one object for all input. Lines contains the text. ExitCode contains the exit code for your script, because a
-/// cmdlet cannot set $LASTEXITCODE.</para>
-/// <para>ErrorLines contains what etcdctl writes to standard error: V3's unhealthy endpoints and its last line. OutputLines contains the
-/// rest.</para>
-/// <para>The text matches etcdctl, except that the reason for a failure can be more detailed. Endpoints are listed in topology order. Empty
-/// input counts as unhealthy.</para>
+/// <para>With -Style V3, the text matches the output of "etcdctl endpoint health". Each healthy endpoint gets a line such as "… is healthy:
+/// successfully committed proposal: took = 12.1ms". If any endpoint is unhealthy, the last line is "Error: unhealthy cluster". The exit
+/// code is 0 on success and 1 on failure. The -Output parameter corresponds to etcdctl's -w option.</para>
+/// <para>With -Style V2, the text matches the output of "etcdctl cluster-health", the command that older versions of the kubeadm HA etcd
+/// guide used. The text has one line for each member, sorted by member ID. The last line is "cluster is healthy", "cluster is degraded" or
+/// "cluster is unavailable". The exit code is 0 on success and 5 on failure.</para>
+/// <para>The cmdlet combines all input into one output object. The object's Lines property contains the full text. The ExitCode property
+/// contains the exit code. A cmdlet cannot set $LASTEXITCODE, so your script must read ExitCode instead.</para>
+/// <para>The ErrorLines property contains the lines that etcdctl writes to standard error. With -Style V3, these are the lines for
+/// unhealthy endpoints and the final error line. The OutputLines property contains the lines that etcdctl writes to standard output.</para>
+/// <para>The reason for a failure can be more detailed than in etcdctl's output. With -Style V3, endpoints are listed in the order of the
+/// members in the topology. If the cmdlet receives no input, it reports the cluster as unhealthy.</para>
 /// </remarks>
 /// <example>
-/// <summary>Print the health as in the old kubeadm guide</summary>
+/// <summary>Print the health in the format of etcdctl cluster-health</summary>
 /// <code>$topology | Test-EtcdClusterHealth | Format-EtcdHealth -Style V2</code>
-/// <para>Prints one line for each member, followed by "cluster is healthy".</para>
+/// <para>Prints one line for each member. If all members are healthy, the last line is "cluster is healthy".</para>
 /// </example>
 /// <example>
 /// <summary>Exit a script with the exit code of etcdctl</summary>
 /// <code>$health = $topology | Test-EtcdClusterHealth | Format-EtcdHealth; $health.Lines; exit $health.ExitCode</code>
-/// <para>Prints the same text as etcdctl endpoint health and exits with 0 or 1.</para>
+/// <para>Prints the same text as "etcdctl endpoint health". The script exits with 0 if all endpoints are healthy, and with 1
+/// otherwise.</para>
 /// </example>
 /// <example>
 /// <summary>Produce JSON in the format of etcdctl</summary>
 /// <code>($topology | Test-EtcdClusterHealth | Format-EtcdHealth -Output Json).OutputLines | ConvertFrom-Json</code>
-/// <para>The JSON matches etcdctl endpoint health -w json.</para>
+/// <para>Parses JSON that matches the output of "etcdctl endpoint health -w json".</para>
 /// </example>
 [Cmdlet(VerbsCommon.Format, "EtcdHealth")]
 [OutputType(typeof(EtcdHealthReport))]

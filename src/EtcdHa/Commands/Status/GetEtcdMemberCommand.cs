@@ -2,13 +2,13 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Lists the members of a running cluster with their state and the cmdlet that fixes any problem.</summary>
+/// <summary>Lists the members of a running cluster, shows the state of each member, and names the cmdlet that fixes each problem.</summary>
 /// <remarks>
-/// <para>The cmdlet combines etcd's member list with information from the hosts. It distinguishes members that never started, fail at every
-/// start, or are learners that wait for promotion. It also distinguishes members that are down from members that lost their data, and
-/// reports members that are only in the cluster or only in the topology.</para>
-/// <para>Use Format-List * to see the IDs, the peer URLs, the container, and the owner of the data on the host. The cmdlet changes
-/// nothing.</para>
+/// <para>The cmdlet combines etcd's member list with information from the hosts. The state of a member shows whether the member has never
+/// started, fails at every start, is down, or has lost its data. The state also identifies learners that are waiting for promotion. A
+/// member is listed even if it is missing from etcd's member list or from the topology.</para>
+/// <para>Pipe the output to Format-List * to see more properties, such as the IDs, the peer URLs and the etcd container. These properties
+/// also show whether the etcd data on the host belongs to the member. The cmdlet changes nothing.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>

@@ -13,25 +13,30 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Checks the health of every endpoint, like etcdctl endpoint health and endpoint status.</summary>
+/// <summary>Checks the health of every etcd endpoint, like the commands 'etcdctl endpoint health' and 'etcdctl endpoint status'.</summary>
 /// <remarks>
 /// <para>The cmdlet does not need etcdctl. It connects to each endpoint over gRPC with mutual TLS, performs a linearizable read, and gets
 /// the alarms and the status. It returns one row for each endpoint, with the reason if the endpoint is unhealthy. As in etcdctl, an alarm
 /// on one member makes every endpoint unhealthy.</para>
-/// <para>Use Format-Table -View Status to see the columns of etcdctl endpoint status: IDs, Raft term and index, and size.</para>
-/// <para>The cmdlet works with every etcd 3 version. etcd 3.6 also reports the quota and the storage version. A server that does not
-/// support alarms reports none.</para>
-/// <para>By default, the cmdlet uses the healthcheck-client certificate in the staging folder. Use -Client ApiServer for the API server's
-/// certificate, or specify certificate files.</para>
+/// <para>To see the same columns as in 'etcdctl endpoint status', pipe the rows to Format-Table -View Status. That view shows the IDs, the
+/// Raft term and index, and the database size.</para>
+/// <para>The cmdlet works with every etcd 3 version. etcd 3.6 also reports the database quota and the storage version. If a server does not
+/// support alarms, its row shows no alarms.</para>
+/// <para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client
+/// certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</para>
 /// <para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control
-/// plane host, to every member. Neither opens a port on the workstation. The SSH login counts toward -CommandTimeout. With -Wait, a slower
-/// login continues during the next attempt.</para>
-/// <para>If a member's cluster ID differs from the ID that Get-EtcdMemberIdentity computes from the topology, a warning explains the likely
-/// cause: data from an older cluster, or members that were removed. This does not make the endpoint unhealthy. etcd responds only when its
-/// cluster has a leader, so a single leftover member of a larger old cluster has a row without IDs.</para>
-/// <para>A learner is a non-voting member that is catching up. It is healthy while it follows a leader. The Role column shows its
-/// progress.</para>
-/// <para>The cmdlet also warns if a server certificate expires within 30 days. CertificateNotAfter has the date.</para>
+/// plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login
+/// counts toward -CommandTimeout. If the login exceeds that timeout and you specified -Wait, the login continues during the next health
+/// check attempt.</para>
+/// <para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs
+/// differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an
+/// older cluster, or that members were removed after the cluster was created.</para>
+/// <para>etcd reports its IDs only while its cluster has a leader. A single member that is left over from an older, larger cluster cannot
+/// elect a leader. The row of such a member therefore shows no IDs.</para>
+/// <para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader.
+/// The Role column shows how far the learner has caught up.</para>
+/// <para>The cmdlet also warns if a server certificate expires within 30 days. The CertificateNotAfter property of each row has the expiry
+/// date.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
 /// </remarks>
 /// <example>
@@ -52,7 +57,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Fail a script if the cluster is unhealthy</summary>
 /// <code>if (-not ($topology | Test-EtcdClusterHealth -Quiet)) { exit 1 }</code>
-/// <para>Returns $true if every endpoint is healthy.</para>
+/// <para>With -Quiet, the cmdlet returns $true if every endpoint is healthy, and $false otherwise.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdClusterHealth", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdEndpointHealth), ParameterSetName = [Rows])]
@@ -96,8 +101,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     public SwitchParameter ThroughSsh { get; set; }
 
     /// <summary>
-    /// The host to connect from, such as a control plane host. Specify [user@]host[:port], a member name, or an object from
-    /// New-EtcdSshTarget. Omitted SSH settings come from the topology.
+    /// The host from which to connect to the etcd members, such as a control plane host. Specify [user@]host[:port], a member name, or an
+    /// object from New-EtcdSshTarget. Any SSH setting that you omit is taken from the topology.
     /// </summary>
     [Parameter, ValidateNotNull]
     [ArgumentCompleter(typeof(MemberHostCompleter))]
@@ -217,8 +222,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             : From;
 
     // Adds a warning to each health result that reports an unexpected cluster ID. The expected ID is computed from the topology and its
-    // initial-cluster-token. No warnings are added if the cluster's real token is unknown. That is the case if EtcdHa generated the token
-    // and the cmdlet has no staging folder to read it from.
+    // initial-cluster-token. If EtcdHa generated that token, the cluster's real token is stored in the staging folder. Without a staging
+    // folder, the expected ID is then unknown, so no warnings are added.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows

@@ -4,17 +4,18 @@ namespace EtcdHa.Commands;
 
 /// <summary>Checks whether you can restart, stop, add or remove members without losing the quorum.</summary>
 /// <remarks>
-/// <para>Every command that disrupts a member runs this same check. Allow means that the step is safe now. Wait means that a condition that
-/// might be temporary blocks it. Deny means that it is not safe. Members that could not be queried do not count toward the quorum. The
-/// cmdlet changes nothing.</para>
-/// <para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, it evaluates each member
-/// separately. -Step Add needs no member.</para>
+/// <para>Every cmdlet that stops or restarts a member runs this same check first. Test-EtcdQuorum only runs the check and changes nothing.
+/// Members that could not be queried do not count toward the quorum.</para>
+/// <para>Use -Step to choose the action to check. The verdict is Allow, Wait or Deny. Allow means that the action is safe now. Wait means
+/// that the action is blocked by a problem that might be temporary. Deny means that the action is not safe.</para>
+/// <para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each
+/// member separately. With -Step Add, you do not need to specify -Member.</para>
 /// <para>See about_EtcdHa_HostMaintenance.</para>
 /// </remarks>
 /// <example>
 /// <summary>Reboot a host only if it is safe</summary>
 /// <code>if ($topology | Test-EtcdQuorum -Member infra1 -Step Restart -Quiet) { Restart-Computer infra1 }</code>
-/// <para>Returns $true only if the other members keep the quorum.</para>
+/// <para>With -Quiet, the cmdlet returns $true only if the other members keep the quorum while infra1 restarts.</para>
 /// </example>
 /// <example>
 /// <summary>Find out which members can be stopped</summary>

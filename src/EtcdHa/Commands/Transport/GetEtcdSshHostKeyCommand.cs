@@ -10,18 +10,22 @@ namespace EtcdHa.Commands;
 /// <summary>Gets the SSH host keys and fingerprints of hosts so that you can verify them.</summary>
 /// <remarks>
 /// <para>The cmdlet reads the host keys without logging in, and never writes to known_hosts. It returns one object for each key (Ed25519,
-/// ECDSA and RSA), with its SHA-256 fingerprint and its status in known_hosts: Known, Unknown, Changed, Revoked or, for a certificate,
-/// Invalid.</para>
-/// <para>A host certificate is returned as an additional object. CaFingerprint identifies its CA. Principals, ValidAfter and
-/// ValidBefore show for which hosts and when it is valid. Problem shows why it is not accepted, if applicable. Its KnownHostsLine trusts
-/// the CA, not only one key, so first get the CA's fingerprint from its owner.</para>
-/// <para>The keys are received over the network and are not verified. Before you add a KnownHostsLine to known_hosts, compare the
-/// fingerprint with the output of 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' on the host's console.</para>
-/// <para>Each key needs a separate connection. sshd 9.8 and later temporarily blocks clients that often connect without logging in
-/// (PerSourcePenalties). After several runs in a row, wait a minute.</para>
-/// <para>The cmdlet verifies and logs in to jump hosts as usual, but does not log in to the target host.</para>
-/// <para>Connection settings come from the SSH target, then the topology, and then ~/.ssh/config. If a fingerprint is pinned, known_hosts
-/// is not read, and the matching key is reported as Known.</para>
+/// ECDSA and RSA). The object has the key's SHA-256 fingerprint and the key's status in known_hosts: Known, Unknown, Changed or Revoked. An
+/// SSH host certificate can also have the status Invalid.</para>
+/// <para>If a host has an SSH host certificate, the cmdlet returns an additional object for the certificate. The CaFingerprint property
+/// identifies the CA that signed the certificate. The Principals property lists the hosts that the certificate is valid for. ValidAfter and
+/// ValidBefore give its validity period. If the certificate is not accepted, the Problem property gives the reason.</para>
+/// <para>The KnownHostsLine property holds a line that you can add to known_hosts. For a certificate, this line makes SSH trust the CA, not
+/// just one host key. Before you add such a line, ask the CA's owner for the CA's fingerprint and compare it with CaFingerprint.</para>
+/// <para>The keys are received over the network and are not verified. Before you add a key to known_hosts, run 'ssh-keygen -lf
+/// /etc/ssh/ssh_host_ed25519_key.pub' on the host's console and compare the fingerprints.</para>
+/// <para>The cmdlet opens a separate connection for each key. sshd 9.8 and later temporarily blocks clients that often connect without
+/// logging in (PerSourcePenalties). If you have run the cmdlet several times in a row, wait a minute before you connect again.</para>
+/// <para>If the connection goes through jump hosts, the cmdlet verifies their host keys and logs in to them. It does not log in to the
+/// target host.</para>
+/// <para>Connection settings are taken from these sources, in order of precedence: the SSH target, the topology, and ~/.ssh/config. If the
+/// connection settings pin a host key fingerprint, the cmdlet does not read known_hosts. It then reports the key with that fingerprint as
+/// Known.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>

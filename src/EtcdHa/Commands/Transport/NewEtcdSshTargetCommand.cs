@@ -9,17 +9,19 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>Every cmdlet that takes an SSH target also accepts the string [user@]host[:port]. Use this cmdlet if you need more settings: keys,
 /// certificates, an agent, known_hosts files, the host key policy, jump hosts, timeouts, sudo or passwords.</para>
-/// <para>The cmdlet does not connect to the host. Omitted settings come from the topology, then ~/.ssh/config, and then the OpenSSH
-/// defaults.</para>
-/// <para>Authentication tries certificates first, then identity files, and then the keys in the SSH agent. A password from -Credential is
-/// tried last, and only once. Passwords and passphrases stay in memory and are never written to a topology file.</para>
-/// <para>Host keys are always checked. The policy Strict accepts only keys in known_hosts. AcceptNew adds unknown keys and refuses changed
-/// keys. Pinned accepts only the key with the specified fingerprint.</para>
+/// <para>The cmdlet does not connect to the host. A setting that you omit is taken from the topology. If the topology does not have the
+/// setting, it is taken from ~/.ssh/config, and otherwise from OpenSSH's defaults.</para>
+/// <para>To log in, EtcdHa tries SSH certificates first, then identity files, and then the keys in the SSH agent. A password from
+/// -Credential is tried last, and only once. Passwords and passphrases stay in memory and are never written to a topology file.</para>
+/// <para>Host keys are always checked, according to one of three host key policies. The Strict policy accepts only keys that are in
+/// known_hosts. The AcceptNew policy adds unknown keys to known_hosts and refuses changed keys. The Pinned policy accepts only the key with
+/// the fingerprint that you specify.</para>
 /// </remarks>
 /// <example>
 /// <summary>Specify a host by address and user</summary>
 /// <code>New-EtcdSshTarget -HostName 10.0.0.6 -UserName ubuntu</code>
-/// <para>Describes sshd on port 22 of 10.0.0.6. Keys and known_hosts are OpenSSH's defaults.</para>
+/// <para>Creates a target that logs in to 10.0.0.6 on port 22 as the user ubuntu. OpenSSH's default private keys and known_hosts files are
+/// used.</para>
 /// </example>
 /// <example>
 /// <summary>Pin a host key by its fingerprint</summary>
@@ -35,13 +37,14 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Connect through two jump hosts</summary>
 /// <code>New-EtcdSshTarget etcd0.internal -UserName ubuntu -JumpHost admin@bastion.example.com, inner:2222</code>
-/// <para>Connects to bastion, through it to inner, and through that to etcd0.internal. Each host's key is checked under its own
-/// name.</para>
+/// <para>The connection goes through bastion.example.com and then through the host "inner" to reach etcd0.internal. The host key of each of
+/// the three hosts is looked up in known_hosts under that host's name.</para>
 /// </example>
 /// <example>
 /// <summary>Use a password for login and sudo</summary>
 /// <code>New-EtcdSshTarget 10.0.0.6 -Credential (Get-Credential operator)</code>
-/// <para>Logs in as operator with a key, or with the password if no key is accepted. The same password is used for sudo.</para>
+/// <para>Logs in as the user "operator". SSH keys are tried first, and the password is used if the host accepts none of them. The same
+/// password is used for sudo.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdSshTarget")]
 [OutputType(typeof(EtcdSshTarget))]
@@ -110,8 +113,8 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     public string? HostKeyFingerprint { get; set; }
 
     /// <summary>
-    /// The time limit to connect and log in. The default comes from the topology, then the SSH configuration, and is otherwise 30 seconds.
-    /// Specify a duration such as 90s or 5m, or a number of seconds.
+    /// The time limit to connect and log in. Specify a duration such as 90s or 5m, or a number of seconds. If you omit this parameter, the
+    /// limit is taken from the topology or else from the OpenSSH configuration file. If neither sets a limit, the limit is 30 seconds.
     /// </summary>
     [Parameter, Duration, PSDefaultValue(Help = "30s")]
     public TimeSpan? ConnectTimeout { get; set; }
@@ -124,15 +127,17 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     public TimeSpan? CommandTimeout { get; set; }
 
     /// <summary>
-    /// Specifies how commands get root privileges. Auto uses no sudo for root; for other users it uses sudo -n, or the sudo password if one
-    /// is given and sudo requires it. NonInteractive uses only sudo -n. Password sends the password to sudo. None does not use sudo.
+    /// Specifies how commands on the host get root privileges. With NonInteractive, commands use sudo -n. With Password, the sudo password
+    /// is sent to sudo. With None, sudo is not used. With Auto, sudo is not used if the SSH user is root. For any other user, Auto uses
+    /// sudo -n, but sends the sudo password if sudo requires a password and you specified one.
     /// </summary>
     [Parameter, PSDefaultValue(Help = "Auto")]
     public EtcdSudoMode? SudoMode { get; set; }
 
     /// <summary>
-    /// The jump hosts to connect through, in order, as [user@]host[:port] or objects from this cmdlet. Specify none or an empty list for a
-    /// direct connection. The default comes from the topology, then ProxyJump in the SSH configuration.
+    /// The jump hosts to connect through, in order. Specify each jump host as [user@]host[:port] or as an object from New-EtcdSshTarget.
+    /// For a direct connection, specify the word "none" or an empty list. If you omit this parameter, the jump hosts are taken from the
+    /// topology or else from ProxyJump in the OpenSSH configuration file.
     /// </summary>
     [Parameter, AllowEmptyCollection]
     [ArgumentCompleter(typeof(SshHostCompleter))]
@@ -162,8 +167,9 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     public SecureString? KeyPassphrase { get; set; }
 
     /// <summary>
-    /// The OpenSSH configuration file to read for this host, or none to read no file. Only the connection and login keywords are used. An
-    /// unsupported keyword that applies to the host, such as ProxyCommand, causes an error.
+    /// The OpenSSH configuration file to read for this host. Specify the word "none" to read no file. EtcdHa uses only the keywords in the
+    /// file that control connecting and logging in. If the file sets an unsupported keyword for this host, such as ProxyCommand, EtcdHa
+    /// reports an error.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "~/.ssh/config")]
     public string? ConfigFile { get; set; }

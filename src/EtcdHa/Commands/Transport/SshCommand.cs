@@ -17,8 +17,8 @@ public abstract class SshCommand : MemberCommand
     private SshConnectionLease? _connections;
 
     /// <summary>
-    /// The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys,
-    /// and is also used for sudo. It is not sent to jump hosts.
+    /// The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys
+    /// first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.
     /// </summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }

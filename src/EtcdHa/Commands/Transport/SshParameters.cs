@@ -28,10 +28,10 @@ internal static class SshParameters
         : FilePaths.New(cmdlet, agent);
 
     /// <summary>
-    /// Makes the paths of key and known_hosts files absolute. Paths that start with ~/ stay unchanged, because each user has a different
-    /// home directory.
+    /// Converts the paths of SSH key files and known_hosts files to absolute paths. A path that starts with ~/ stays unchanged, so that it
+    /// refers to the home directory of whichever user connects later.
     /// </summary>
-    /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>.</exception>
+    /// <exception cref="EtcdStagingException"><c>PathNotFileSystem</c>: a path is not a file system path.</exception>
     public static string[]? Files(PSCmdlet cmdlet, string[]? paths) =>
         paths?.Select(path => path.Replace(Path.DirectorySeparatorChar, '/') is ['~', '/', ..] home ? home : FilePaths.New(cmdlet, path))
             .ToArray();

@@ -7,10 +7,11 @@ namespace EtcdHa.Commands;
 
 /// <summary>Uninstalls a whole cluster from its hosts without deleting its data.</summary>
 /// <remarks>
-/// <para>The cluster stops, and clients can no longer reach it. Manifests, certificates, kubeadm configurations and data are renamed with a
-/// UTC time stamp, so you can recover them. To uninstall only some members and protect the quorum, use Uninstall-EtcdMember.</para>
-/// <para>The cmdlet also cleans up a partial installation. A second run reports Unchanged. The staging folder is kept; use
-/// Remove-EtcdStaging to remove it.</para>
+/// <para>The cluster stops, and clients can no longer reach it. The cmdlet does not delete the manifests, certificates, kubeadm
+/// configuration files or data directories. It adds a UTC time stamp to their names, so you can recover them. To uninstall only some
+/// members while keeping the quorum, use Uninstall-EtcdMember.</para>
+/// <para>The cmdlet also works on a cluster that is only partly installed. If the cluster is already uninstalled, the cmdlet reports the
+/// status Unchanged. The staging folder is kept; use Remove-EtcdStaging to remove it.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation
 /// fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>

@@ -4,25 +4,28 @@ using EtcdHa.Core.Features.Uninstall;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Uninstalls members from their hosts without deleting their data or changing the member list.</summary>
+/// <summary>Uninstalls members from their hosts without deleting their data or changing etcd's member list.</summary>
 /// <remarks>
-/// <para>The cmdlet moves the manifest out of the manifest folder and waits for etcd to exit. It then adds a UTC time stamp to the names of
-/// the kubelet drop-in and configuration, the etcd certificates, kubeadmcfg.yaml and the data directory. Finally, it restarts the kubelet.
-/// It also cleans up a partial installation. A second run reports Unchanged.</para>
-/// <para>The backup timer that Register-EtcdBackupSchedule installed is removed, but the backups stay on the host. The topology keeps the
-/// schedule, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</para>
-/// <para>The cmdlet first inspects all hosts and transfers the leadership if necessary. Without -AllowQuorumLoss, it refuses to continue if
-/// the cluster would lose its quorum or too few other members can be queried. The cluster size does not change. To remove a member from the
-/// cluster, use Remove-EtcdMember.</para>
-/// <para>To reinstall a member, first rename its data directory back, and then run Install-EtcdCluster. An existing member cannot start
-/// with an empty data directory ("has already been bootstrapped" in the etcd log).</para>
+/// <para>The cmdlet moves the etcd manifest out of the static pod folder and waits for etcd to exit. It then renames the member's files by
+/// adding a UTC time stamp. These files are the kubelet's drop-in and configuration file, the etcd certificates, kubeadmcfg.yaml and the
+/// data directory. Finally, the cmdlet restarts the kubelet. You can also use the cmdlet on a partly installed member. If the member is
+/// already uninstalled, the cmdlet reports Unchanged.</para>
+/// <para>If Register-EtcdBackupSchedule installed a backup timer, the cmdlet removes the timer. The backups stay on the host. The backup
+/// schedule stays in the topology, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</para>
+/// <para>Before it stops a member, the cmdlet inspects all hosts. If the member is the leader, the cmdlet transfers the leadership to
+/// another member. The cmdlet refuses to continue if the cluster would lose its quorum, or if too few members respond to confirm the
+/// quorum. Use -AllowQuorumLoss to continue anyway.</para>
+/// <para>An uninstalled member stays in etcd's member list, so the cluster size does not change. To remove a member from the cluster, use
+/// Remove-EtcdMember.</para>
+/// <para>To reinstall a member, first give its data directory its original name, and then run Install-EtcdCluster. With an empty data
+/// directory, the member cannot start, and etcd logs "has already been bootstrapped".</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation
 /// fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// </remarks>
 /// <example>
 /// <summary>Uninstall one member</summary>
 /// <code>$topology | Uninstall-EtcdMember -Member infra2</code>
-/// <para>Shows the effect on the quorum and prompts for confirmation. The result has the new paths of the renamed files.</para>
+/// <para>Shows the effect on the quorum and prompts for confirmation. The output includes the new paths of the renamed files.</para>
 /// </example>
 /// <example>
 /// <summary>Preview the changes</summary>

@@ -6,20 +6,21 @@ namespace EtcdHa.Commands;
 
 /// <summary>Checks whether a cluster is ready for an etcd upgrade or downgrade, and shows the upgrade path.</summary>
 /// <remarks>
-/// <para>The cmdlet returns one row for each check: the upgrade path, member health, renamed or removed arguments, images, free disk space,
-/// known problems of the target version, and how long a rollback is possible.</para>
+/// <para>The cmdlet returns one row for each check. It checks the upgrade path, member health, container images and free disk space. It
+/// also reports etcd arguments that the target version renames or removes, known problems of the target version, and how long a rollback is
+/// possible.</para>
 /// <para>If a check has the severity Error, Update-EtcdCluster refuses to start. This cmdlet changes nothing.</para>
 /// <para>See about_EtcdHa_UpgradeRollback.</para>
 /// </remarks>
 /// <example>
-/// <summary>Show the upgrade path to a new minor version</summary>
+/// <summary>Show the upgrade path to a new etcd minor version</summary>
 /// <code>$topology | Test-EtcdUpgrade -EtcdVersion 3.6.11</code>
-/// <para>Lists any patch releases that all members need first.</para>
+/// <para>The output lists any etcd patch releases that all members must run before they can be upgraded to 3.6.11.</para>
 /// </example>
 /// <example>
-/// <summary>Check an upgrade to the etcd of a Kubernetes version</summary>
+/// <summary>Check an upgrade to the default etcd version of a Kubernetes release</summary>
 /// <code>$topology | Test-EtcdUpgrade -KubernetesVersion v1.36.3 -Quiet</code>
-/// <para>Returns $true if no check found an error.</para>
+/// <para>With -Quiet, the cmdlet returns $true if no check found an error.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdUpgrade", DefaultParameterSetName = OfKubernetes)]
 [OutputType(typeof(EtcdUpgradeCheck), typeof(bool))]
@@ -39,8 +40,9 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
     public string? EtcdVersion { get; set; }
 
     /// <summary>
-    /// The Kubernetes version that determines the upgrade's target. The target is the etcd version and the static pod manifest that kubeadm
-    /// uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.
+    /// The Kubernetes version whose etcd version you want to upgrade to. The cmdlet checks an upgrade to the etcd version and the static
+    /// pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only
+    /// the manifest.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]

@@ -7,24 +7,29 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Upgrades or downgrades etcd one member at a time, or rolls back an unfinished upgrade (rollback with -Undo).</summary>
+/// <summary>Upgrades or downgrades etcd one member at a time, or performs a rollback of an unfinished upgrade (-Undo).</summary>
 /// <remarks>
-/// <para>The cmdlet first runs the checks of Test-EtcdUpgrade and changes nothing if a check fails. It then pulls the images on every host
-/// and saves a verified snapshot in the staging folder. The snapshot contains every secret of the cluster.</para>
-/// <para>The cluster stays available during the upgrade. Each member restarts after the cluster has been healthy for 5 seconds. The leader
-/// is last and transfers its leadership first.</para>
-/// <para>If a member does not start with the new version, its old manifest is restored and the upgrade stops. Its data is never replaced
-/// with older data, and the remaining members are not changed. Run the same command to resume, or Update-EtcdCluster -Undo to roll
-/// back.</para>
-/// <para>etcd upgrades one minor version at a time, and some upgrades require a minimum patch release. The cmdlet installs each
-/// intermediate version on all members before it continues. It also updates arguments that the new version has renamed.</para>
-/// <para>Nothing else on the hosts changes. If the hosts differ from the topology in other ways, the upgrade is refused.</para>
-/// <para>For an upgrade from 3.5 to 3.6, each member's data is checked for leftover v2 data while the member is stopped, because etcd 3.6
-/// does not start with such data. For an upgrade from 3.4 to 3.5, etcd user authentication must be disabled.</para>
-/// <para>With -Downgrade, you can go from etcd 3.6 or later to the previous minor version. After the snapshot, etcd converts its data, and
-/// the members are then downgraded one at a time. Until the last member is downgraded, you can roll back with -Undo.</para>
+/// <para>The cmdlet first runs the checks of Test-EtcdUpgrade and changes nothing if a check fails. It then pulls the required container
+/// images on every host and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster.</para>
+/// <para>The cluster stays available during the upgrade. Before it restarts a member, the cmdlet waits until the cluster has been healthy
+/// for 5 seconds. The leader is restarted last, after it has transferred the leadership to another member.</para>
+/// <para>If a member does not start with the new version, the cmdlet restores that member's old manifest and stops the upgrade. The
+/// member's data is never replaced with older data, and the remaining members are not changed. To resume, run the same command again. To
+/// roll back, run Update-EtcdCluster -Undo.</para>
+/// <para>etcd can be upgraded by only one minor version at a time, and some upgrades must start from a minimum patch release. If
+/// intermediate etcd versions are needed, the cmdlet installs each one on all members before it installs the next. The cmdlet also renames
+/// etcd flags that have a different name in the new version.</para>
+/// <para>The cmdlet changes no other settings on the hosts. It refuses the upgrade if the hosts differ from the topology in settings that
+/// are unrelated to the upgrade.</para>
+/// <para>etcd 3.6 does not start if its data directory has leftover data from the v2 API. During an upgrade from 3.5 to 3.6, the cmdlet
+/// therefore checks each member for v2 data while that member is stopped. For an upgrade from 3.4 to 3.5, etcd user authentication must be
+/// disabled.</para>
+/// <para>With -Downgrade, you can go from etcd 3.6 or later to the previous etcd minor version. The cmdlet saves a snapshot, has etcd
+/// convert its data to the older format, and then downgrades the members one at a time. Until the last member is downgraded, you can roll
+/// back with -Undo.</para>
 /// <para>With -HoldLast, one member keeps the old version, so that you can still roll back with -Undo.</para>
-/// <para>The topology file and the staging folder are updated, and the result contains the new topology.</para>
+/// <para>The cmdlet records the new version in the topology file and in the staging folder. The Topology property of the returned object
+/// contains the updated topology.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun for each etcd version that was installed. If
 /// the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_UpgradeRollback.</para>
@@ -32,8 +37,8 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Upgrade to a new patch release</summary>
 /// <code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.30).Topology</code>
-/// <para>Prompts once and finishes when all members run the new version. Keep the returned topology, because later commands need the new
-/// version.</para>
+/// <para>Asks for confirmation once and finishes when all members run the new version. Keep the returned topology, because later commands
+/// need a topology that has the new version.</para>
 /// </example>
 /// <example>
 /// <summary>Upgrade to a new minor version and keep the option to roll back</summary>
@@ -53,7 +58,8 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Preview the upgrade for a new Kubernetes version</summary>
 /// <code>$topology | Update-EtcdCluster -KubernetesVersion v1.36.3 -WhatIf</code>
-/// <para>Shows the upgrade path to the etcd version and manifest that kubeadm uses for that Kubernetes version. Nothing is changed.</para>
+/// <para>Shows the planned upgrade and changes nothing. The target is the etcd version and the manifest that kubeadm uses for Kubernetes
+/// v1.36.3.</para>
 /// </example>
 [Cmdlet(VerbsData.Update, "EtcdCluster", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High,
     DefaultParameterSetName = OfKubernetes)]
@@ -69,8 +75,9 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     public string? EtcdVersion { get; set; }
 
     /// <summary>
-    /// The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If
-    /// you also specify -EtcdVersion, this parameter selects only the manifest.
+    /// The target Kubernetes version. The members get the etcd version and the static pod manifest that kubeadm uses for that Kubernetes
+    /// version. If you also specify -EtcdVersion, the members get the etcd version from -EtcdVersion, and -KubernetesVersion determines
+    /// only the format of the manifest.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OfKubernetes), Parameter(ParameterSetName = OfEtcd), ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
@@ -91,9 +98,10 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     public SwitchParameter HoldLast { get; set; }
 
     /// <summary>
-    /// Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for
-    /// example after -HoldLast or a failure. To detect an unfinished downgrade, -Undo needs either etcd's downgrade status or the record in
-    /// the staging folder. If both are gone, use -EtcdVersion with the previous etcd version instead of -Undo.
+    /// Rolls back an unfinished upgrade or downgrade. A rollback is possible while at least one member still runs the original etcd
+    /// version, for example after you used -HoldLast or after a failure. The cmdlet recognizes an unfinished downgrade only if etcd still
+    /// reports the downgrade or the staging folder still records it. If the cmdlet does not recognize the downgrade, omit -Undo and pass
+    /// the original etcd version to -EtcdVersion.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(Undo))]
     public SwitchParameter Undo { get; set; }
@@ -112,8 +120,8 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);
 
     /// <summary>
-    /// Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts
-    /// the loss of quorum, the cmdlet still waits for temporary health problems to clear.
+    /// Restarts a member even if the cluster loses its quorum during the restart. A single-member cluster loses its quorum during every
+    /// restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }

@@ -55,8 +55,8 @@ internal sealed class SshConfig(SshConfigQuery query)
     public IReadOnlyList<SshConfigValue> All(string keyword) => _values.GetValueOrDefault(keyword) ?? [];
 
     /// <summary>
-    /// Checks whether a further ssh_config line with this keyword would still take effect. Most keywords accept only their first value, so
-    /// the result is usually false once the keyword has a value.
+    /// Checks whether an ssh_config keyword can still be set. For most keywords, OpenSSH uses only the first value and ignores later lines.
+    /// For those keywords, this method returns false once a value is set.
     /// </summary>
     public bool AcceptsValue(SshConfigKeyword keyword) =>
         keyword.Accumulates

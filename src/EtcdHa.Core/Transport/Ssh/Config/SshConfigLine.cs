@@ -14,7 +14,8 @@ internal sealed record SshConfigLine(string Keyword, string Rest, IReadOnlyList<
 
     /// <summary>Parses one line of an ssh_config file.</summary>
     /// <returns>The line's keyword and arguments; null for an empty line or a comment.</returns>
-    /// <exception cref="FormatException">The line is malformed. The message describes the problem, for use in an error.</exception>
+    /// <exception cref="FormatException">The line is malformed. The exception's message describes the problem and can be shown to the
+    /// user.</exception>
     public static SshConfigLine? Parse(string text)
     {
         string line = text.TrimEnd(LineEnd).TrimStart(Blank);

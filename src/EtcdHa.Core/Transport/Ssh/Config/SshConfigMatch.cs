@@ -1,8 +1,9 @@
 namespace EtcdHa.Core.Transport.Ssh.Config;
 
-/// <summary>The result of evaluating a <c>Host</c> or <c>Match</c> block.</summary>
-/// <param name="Applies">Whether the block's lines apply. Also true if the block cannot be evaluated.</param>
-/// <param name="Undecided">The criterion that EtcdHa cannot evaluate; null if all criteria were evaluated.</param>
+/// <summary>The result of checking whether a <c>Host</c> or <c>Match</c> block of ssh_config applies to a host.</summary>
+/// <param name="Applies">Whether the block's settings apply to the host. The value is also true if EtcdHa cannot decide this.</param>
+/// <param name="Undecided">The Match criterion that EtcdHa cannot evaluate, such as <c>exec</c>; null if all criteria were
+/// evaluated.</param>
 /// <param name="Location">The <c>file:line</c> of the block's Match line.</param>
 internal readonly record struct SshConfigBlock(bool Applies, string? Undecided = null, string Location = "");
 
@@ -22,8 +23,8 @@ internal static class SshConfigMatch
             : new SshConfigBlock(SshPattern.MatchesAny(line.Arguments, host));
 
     /// <summary>Evaluates a <c>Match</c> line of ssh_config.</summary>
-    /// <param name="isFinalPass">Whether this is the second pass over ssh_config, in which the final host name is known. The criteria
-    /// <c>final</c> and <c>canonical</c> match only in the second pass.</param>
+    /// <param name="isFinalPass">Whether ssh_config is being read for the second time, after the first pass has determined the final host
+    /// name. The Match criteria <c>final</c> and <c>canonical</c> are true only in this second pass.</param>
     /// <param name="place">The <c>file:line</c> of the Match line.</param>
     /// <param name="config">The settings from the preceding lines.</param>
     /// <exception cref="FormatException">A criterion is unknown or lacks its argument.</exception>

@@ -139,8 +139,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         return block;
     }
 
-    // Combines the Host or Match block that contains an Include line with a block in the included file. If the block around the Include
-    // line does not apply to the host, no block in the included file applies either.
+    // Determines whether a Host or Match block in an included ssh_config file applies to the host. Such a block (inner) applies only if the
+    // block that contains the Include line (outer) applies too.
     private static SshConfigBlock Within(SshConfigBlock outer, SshConfigBlock inner) =>
         !outer.Applies || !inner.Applies ? new SshConfigBlock(false) : outer.Undecided is not null ? outer : inner;
 

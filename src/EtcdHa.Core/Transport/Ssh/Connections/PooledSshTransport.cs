@@ -39,8 +39,9 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
         }
         catch (Exception e) when (e is OperationCanceledException or EtcdSshException { Id: EtcdError.SshConnectionLost })
         {
-            // The remote command was cancelled or lost its connection, so the host may be hung. Mark this SSH connection so that it is not
-            // reused. If the host is hung, opening a new connection fails quickly, whereas a command on this connection would wait longer.
+            // The remote command was cancelled or lost its connection, so the host may have stopped responding. Mark this SSH connection so
+            // that it is not reused. A new connection to an unresponsive host fails quickly, but another command on this connection would
+            // take longer to fail.
             _isDoubtful = true;
             throw;
         }

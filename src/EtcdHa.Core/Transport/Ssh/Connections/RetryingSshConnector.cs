@@ -21,8 +21,9 @@ internal sealed class RetryingSshConnector(
     public static readonly TimeSpan MaximumPause = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
-    // The delays between connection attempts while sshd blocks the workstation's address (sshd_config, PerSourcePenalties). Such a block
-    // usually lasts a little over 15 seconds. The delays together outlast the block, even if random jitter halves each delay.
+    // The delays between connection attempts while sshd blocks the workstation's IP address (see PerSourcePenalties in sshd_config). Such a
+    // block usually lasts a little over 15 seconds. The sum of the delays is longer than the block, even if random jitter halves each
+    // delay.
     private static readonly TimeSpan[] RateLimitDelays = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(20)];
 
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)

@@ -29,9 +29,9 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
         }
     }
 
-    /// <summary>Returns an SSH connector that reuses this pool's connections.</summary>
-    /// <param name="opener">A factory for the inner connector, which opens a new connection when the pool has none. The factory receives
-    /// the pool's connector, so that connections to jump hosts are pooled too.</param>
+    /// <summary>Returns a pooling SSH connector, which reuses this pool's connections.</summary>
+    /// <param name="opener">A function that creates a second connector, whose job is to open new connections for the pool. The function
+    /// receives the pooling connector as its argument, so that connections to jump hosts can be reused too.</param>
     public ISshConnector CreateConnector(Func<ISshConnector, ISshConnector> opener) => new Connector(this, opener);
 
     // Returns a pooled SSH connection to the target. Disposing of the connection returns it to the pool. Cancellation stops only this

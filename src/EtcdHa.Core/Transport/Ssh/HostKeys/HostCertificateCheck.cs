@@ -5,9 +5,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// Validates an SSH host certificate as OpenSSH does (sshconnect.c, check_host_key; sshkey.c, sshkey_cert_check_host). known_hosts must
-/// trust the CA for the host. The certificate must be a host certificate, be valid now, list the host name, have no critical options, and
-/// not be signed with SHA-1. A certificate without principals is rejected, as in OpenSSH since 2025. SSH.NET verifies the signatures.
+/// Validates an SSH host certificate as OpenSSH does (see check_host_key in sshconnect.c and sshkey_cert_check_host in sshkey.c). The
+/// known_hosts file must list the certificate's CA as trusted for the host. The certificate must be a host certificate, be currently valid,
+/// and list the host name. It must not have critical options or a SHA-1 signature. A certificate that lists no host names (principals) is
+/// rejected, as in OpenSSH since 2025. This class does not verify signatures, because SSH.NET verifies them.
 /// </summary>
 internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {

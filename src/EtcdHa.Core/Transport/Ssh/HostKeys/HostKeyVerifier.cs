@@ -21,8 +21,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     public bool RequestsCertificate => knownHosts.HasCa(target.KnownHostsName);
 
     /// <summary>Checks an SSH host certificate, except for its signatures, which are verified later.</summary>
-    /// <returns>True if the certificate is acceptable. If false, the caller must check the plain host key inside the certificate
-    /// instead.</returns>
+    /// <returns>True if the certificate is acceptable. If the result is false, the caller must take the public key from the certificate and
+    /// check it as an ordinary host key.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshHostKeyRevoked</c>.</exception>
     public bool IsAcceptable(SshCertificate certificate)
     {

@@ -13,18 +13,20 @@ internal enum HostKeyStatus
     Revoked,
 }
 
-/// <summary>The status of a host key, and the known_hosts line that determined the status.</summary>
-/// <param name="Entry">The line that trusts, contradicts or revokes the key; null if the host is unknown.</param>
+/// <summary>The result of looking up an SSH host key in known_hosts.</summary>
+/// <param name="Entry">The known_hosts line that determined the result. The line either lists the key, lists a different key for the host,
+/// or revokes the key. Null if the host is unknown.</param>
 internal sealed record HostKeyVerdict(HostKeyStatus Status, KnownHostsEntry? Entry);
 
 /// <summary>All known_hosts files, searched as in OpenSSH: the files form one list, and revocations take precedence.</summary>
 internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
 {
     /// <summary>
-    /// Checks a host key that is not a certificate against known_hosts, as OpenSSH does (hostfile.c, check_hostkeys_by_key_or_type). A
-    /// revoked key is always rejected. A key that is listed for the host is trusted. If only different keys are listed for the host, of any
-    /// key type, the key counts as changed. If the host uses a port other than 22 and has no entry, the host name is looked up again
-    /// without the port. That second lookup can trust a key, but never reports a changed key (sshconnect.c, check_host_key).
+    /// Checks a plain SSH host key (not a certificate) against known_hosts, as OpenSSH does (hostfile.c, check_hostkeys_by_key_or_type). A
+    /// revoked key is always rejected. A key that is listed for the host is trusted. If known_hosts lists only other keys for the host, the
+    /// result is "host key changed", even if those keys have another type. If the host uses a port other than 22 and has no entry, the host
+    /// name is looked up again without the port. That second lookup can result in a trusted key, but never in "host key changed"
+    /// (sshconnect.c, check_host_key).
     /// </summary>
     public HostKeyVerdict Check(KnownHostsName name, SshHostKey key)
     {
@@ -39,8 +41,8 @@ internal sealed record KnownHosts(IReadOnlyList<KnownHostsFile> Files)
     }
 
     /// <summary>
-    /// Looks up the CA that signed an SSH host certificate in known_hosts. The result is Trusted if an <c>@cert-authority</c> line lists
-    /// the CA. The result is Revoked if known_hosts revokes the CA or the host key in the certificate.
+    /// Checks whether known_hosts trusts the CA that signed an SSH host certificate. The result is Trusted if an <c>@cert-authority</c>
+    /// line lists the CA. The result is Revoked if known_hosts revokes either the CA or the certificate's host key.
     /// </summary>
     public HostKeyVerdict CheckCa(KnownHostsName name, SshCertificate certificate)
     {

@@ -32,8 +32,9 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
 
     public string Location => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{Path}:{Line}");
 
-    /// <summary>Parses one line as OpenSSH does (hostfile.c, hostkeys_foreach_file).</summary>
-    /// <param name="line">The line without its LF, with one character per byte. Text after a NUL is ignored.</param>
+    /// <summary>Parses one line of a known_hosts file in the same way as OpenSSH (hostkeys_foreach_file in hostfile.c).</summary>
+    /// <param name="line">The line without its line feed. Each character stands for one byte of the file. Text after a NUL character is
+    /// ignored.</param>
     /// <returns>The entry; null for a comment, an empty line, or a line that OpenSSH ignores as malformed.</returns>
     public static KnownHostsEntry? Parse(string path, int number, string line)
     {
@@ -90,9 +91,10 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    // Parses the key field of a known_hosts line. The field normally holds a public key, but may hold an SSH certificate. If a @revoked
-    // line holds a certificate, the public key inside the certificate is returned, so that this key counts as revoked. If any other line
-    // holds a certificate, the whole certificate is returned. It never matches a host's public key, so that key is reported as changed.
+    // Parses the key field of a known_hosts line. The field normally holds a public key, but may hold an SSH certificate. For a certificate
+    // on a @revoked line, the method returns the public key inside the certificate, so that this key counts as revoked. For a certificate
+    // on any other line, the method returns the whole certificate. A certificate never equals the public key that a host presents, so
+    // EtcdHa then reports that the host key has changed.
     private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64) =>
         SshHostKey.FromText(type, base64) is { } key ? key
         : SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type

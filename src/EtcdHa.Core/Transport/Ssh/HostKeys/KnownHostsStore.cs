@@ -31,13 +31,14 @@ internal static class KnownHostsStore
     ]);
 
     /// <summary>
-    /// Appends a host key to a known_hosts file. The method locks the file and rereads it first, because another writer may have added a
-    /// key for the same host in the meantime. The ssh program ignores the lock, so a key that ssh adds at the same moment is not detected.
+    /// Appends a host key to a known_hosts file. The method first locks and rereads the file, because another process may have added a key
+    /// for the same host since the file was last read. OpenSSH's ssh client ignores the lock, so this method cannot detect a key that ssh
+    /// adds at the same moment.
     /// </summary>
-    /// <param name="path">The path of the known_hosts file, or of a link to it. A missing file is created with mode 0600, and a missing
-    /// folder with mode 0700.</param>
-    /// <returns>Trusted if the key is now in the file. If another writer added a conflicting entry first, the result of checking the key
-    /// against that entry.</returns>
+    /// <param name="path">The path of the known_hosts file, or of a link to it. A missing file is created with mode 0600. A missing folder
+    /// is created with mode 0700.</param>
+    /// <returns>The verdict Trusted if the key is now in the file. If another process has added a conflicting entry, the method instead
+    /// returns the verdict from checking the key against that entry.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshKnownHostsUnwritable</c>: the key could not be recorded.</exception>
     public static HostKeyVerdict Append(string path, KnownHostsName name, SshHostKey key, bool hashed = false)
     {

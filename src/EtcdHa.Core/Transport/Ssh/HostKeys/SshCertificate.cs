@@ -11,8 +11,11 @@ internal enum SshCertificateKind : uint
     Host = 2,
 }
 
-/// <summary>A parsed but unverified OpenSSH certificate (PROTOCOL.certkeys). Its strings have one character per byte.</summary>
-/// <param name="Key">The certified plain key.</param>
+/// <summary>
+/// An OpenSSH certificate that has been parsed but not verified. OpenSSH's PROTOCOL.certkeys file defines the format. Text fields are
+/// decoded as Latin-1, so each byte becomes one character.
+/// </summary>
+/// <param name="Key">The public key that the certificate was issued for.</param>
 /// <param name="Principals">The user or host names that the certificate is valid for.</param>
 /// <param name="ValidAfter">The first second of validity, in Unix time.</param>
 /// <param name="ValidBefore">The first second after the validity period, in Unix time. The maximum value means no expiry.</param>

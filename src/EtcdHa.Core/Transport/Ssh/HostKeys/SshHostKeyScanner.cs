@@ -19,10 +19,13 @@ internal static class SshHostKeyScanner
     ];
 
     /// <summary>
-    /// Fetches a host's keys and looks them up in known_hosts. known_hosts is never written, regardless of the host key policy.
+    /// Fetches a host's SSH host keys and looks them up in known_hosts. This method never changes known_hosts, regardless of the host key
+    /// policy.
     /// </summary>
-    /// <param name="hops">Connects to jump hosts. The scan logs in to the jump hosts, but not to the target.</param>
-    /// <returns>At least one key: the host's Ed25519, ECDSA and RSA keys, followed by its certificate if it has one.</returns>
+    /// <param name="hops">The connector that opens connections to jump hosts. This method logs in to the jump hosts, but not to the target
+    /// host.</param>
+    /// <returns>The host's Ed25519, ECDSA and RSA keys, followed by its SSH host certificate if it has one. The list is never
+    /// empty.</returns>
     /// <exception cref="EtcdSshException">The host cannot be reached or has no supported key, or known_hosts cannot be read.</exception>
     public static async Task<IReadOnlyList<EtcdSshHostKey>> ScanAsync(
         ResolvedSshTarget target, ISshConnector hops, CancellationToken cancellationToken)
@@ -34,9 +37,9 @@ internal static class SshHostKeyScanner
         bool isVerified = true;
 
         // Fetch the host's keys with as few connections as possible, because sshd penalizes clients that disconnect without logging in
-        // (sshd_config(5), PerSourcePenalties). A host presents only one key per connection, so each connection requests all key types that
-        // have not been received yet. The first connection also requests a host certificate, because a certificate includes one of the
-        // keys.
+        // (sshd_config(5), PerSourcePenalties). Each connection offers all key types that are still missing, and the host replies with one
+        // key. The first connection also asks for an SSH host certificate. A certificate contains one of the host's keys, so it needs no
+        // extra connection.
         while (keys.Count < Kinds.Length)
         {
             bool requestsCertificate = keys.Count == 0 && isVerified;

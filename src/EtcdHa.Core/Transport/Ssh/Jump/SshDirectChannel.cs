@@ -46,6 +46,7 @@ internal sealed class SshDirectChannel : Stream
         session.ErrorOccured += OnDisconnected;
     }
 
+    /// <summary>Opens an SSH channel through which the SSH host forwards a TCP connection to the given host and port.</summary>
     /// <param name="number">The channel number, which must be unique within the SSH connection.</param>
     /// <param name="host">The address or name to connect to, as seen from the SSH host.</param>
     /// <exception cref="SshChannelRefusedException">The SSH host refused or failed to open the TCP connection.</exception>

@@ -46,11 +46,12 @@ internal sealed class SshJumps(ISshConnector hops)
     }
 
     /// <summary>
-    /// Reads the reason why a host closed the connection before sending its SSH banner. sshd or TCP wrappers may send such text (RFC 4253,
-    /// 4.2). SSH.NET discards the text, so this method connects again with plain TCP. sshd does not penalize connections that it refuses at
-    /// this stage.
+    /// Finds out why a host closed the connection before sending its SSH banner. sshd or TCP wrappers may send the reason as text before
+    /// they disconnect (RFC 4253, 4.2). SSH.NET discards that text, so this method connects again with plain TCP to read it. The second
+    /// connection causes no sshd penalty (PerSourcePenalties) if sshd refuses it before the banner.
     /// </summary>
-    /// <returns>One line; "no message" if the host sends nothing or now answers with an SSH banner.</returns>
+    /// <returns>The host's text as one line. Returns "no message" if the host sends nothing, or if it sends a normal SSH banner this
+    /// time.</returns>
     public async Task<string> ReadPreBannerTextAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -20,7 +20,8 @@ internal sealed class SshRoute : IAsyncDisposable
     private readonly Task _carrying;
 
     /// <summary>Starts relaying an SSH connection to a target host through a jump host.</summary>
-    /// <param name="hop">The connection to the last jump host before the target. It is released when this object is disposed of.</param>
+    /// <param name="hop">The SSH connection to the last jump host before the target. Disposing of this object releases that
+    /// connection.</param>
     public SshRoute(ISshTransport hop, Stream host)
     {
         (_hop, _host) = (hop, host);

@@ -8,11 +8,13 @@ using EtcdHa.Core.Transport.Ssh.SshNet;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// An ssh-agent client that opens one connection per request. Responses are not trusted: their length, key count and duration are limited.
+/// An ssh-agent client that opens one connection per request. The client does not trust the agent. It limits the size of each response, the
+/// number of keys in a response, and the time that it waits for a response.
 /// </summary>
-/// <param name="path">The Unix socket, or a Windows named pipe such as <c>\\.\pipe\openssh-ssh-agent</c>.</param>
-/// <param name="listTime">The timeout for listing keys; null for 5 seconds.</param>
-/// <param name="signTime">The timeout for signing; null for 60 seconds, because an agent may prompt its user for confirmation.</param>
+/// <param name="path">The path of the agent's Unix socket, or of a Windows named pipe such as <c>\\.\pipe\openssh-ssh-agent</c>.</param>
+/// <param name="listTime">The timeout for listing keys. The default is 5 seconds.</param>
+/// <param name="signTime">The timeout for signing. The default is 60 seconds, because an agent may prompt its user for
+/// confirmation.</param>
 internal sealed class SshAgent(string path, TimeSpan? listTime = null, TimeSpan? signTime = null)
 {
     private const string PipePrefix = @"\\.\pipe\";

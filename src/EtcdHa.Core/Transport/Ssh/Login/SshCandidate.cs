@@ -50,9 +50,9 @@ internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, Cancella
 
 /// <summary>
 /// Thrown when the host accepts a public key, but the matching private key cannot sign the SSH login request. The caller then retries the
-/// login, either after decrypting the private key with its passphrase or without that key.
+/// login. For the retry, the caller either decrypts the private key with its passphrase or skips that key.
 /// </summary>
-/// <param name="reason">The cause; null if the key only needs a passphrase.</param>
+/// <param name="reason">The error that prevented the signature; null if the only problem is that the key needs a passphrase.</param>
 internal sealed class SshSignerException(SshCandidate candidate, EtcdSshAuthenticationException? reason)
     : Exception("The SSH key cannot sign the login request.", reason)
 {

@@ -5,8 +5,8 @@ using Renci.SshNet.Security;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// One way to log in to a host over SSH: a key or certificate, and the signature algorithm to use with it. The object also records whether
-/// the SSH client has offered the key to the host.
+/// A key or certificate for logging in to a host over SSH, combined with one signature algorithm. The object also records whether the SSH
+/// client has offered the key to the host.
 /// </summary>
 internal sealed class SshLoginKey(SshCandidate candidate, string signature)
     : HostAlgorithm(candidate.Certificate is null ? signature : signature + SshAlgorithms.CertificateSuffix), IPrivateKeySource

@@ -6,8 +6,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// Collects the credentials for logging in to one host over SSH. If a login fails because a private key cannot sign, this class decrypts or
-/// excludes that key for the next login attempt.
+/// Collects the credentials for logging in to one host over SSH. A login can fail because a private key cannot produce a signature, for
+/// example because the key is encrypted. Before the next login attempt, this class then either decrypts that key or stops offering it.
 /// </summary>
 internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshConnectionLog log)
 {

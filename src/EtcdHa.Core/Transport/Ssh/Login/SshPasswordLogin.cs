@@ -68,8 +68,9 @@ internal sealed partial class SshPasswordLogin : IDisposable
     }
 
     /// <summary>
-    /// Checks whether an SSH login prompt asks for the account password rather than another secret, such as a one-time code. Sending the
-    /// password to another prompt would count as a failed login. Matching English words is enough, because sshd prompts in English.
+    /// Checks whether an SSH login prompt asks for the account password rather than another secret, such as a one-time code. If EtcdHa sent
+    /// the password in reply to a prompt for another secret, the host would count a failed login. The check looks only for English words,
+    /// because sshd's prompts are in English.
     /// </summary>
     internal static bool IsPasswordPrompt(string question)
         => question.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(question);

@@ -10,9 +10,9 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// connection or applies the late message to a new channel with the same number.
 /// </summary>
 /// <remarks>
-/// Without this class, SSH.NET can send a late message: it checks that the channel is open and then sends, without holding its lock in
-/// between. SSH.NET closes a channel when the host closes it or when the command is disposed. In both cases, this class first waits for any
-/// send in progress to finish, and then blocks all further sends.
+/// SSH.NET alone can send such a late message because of a race condition. It checks that the channel is open and then sends, but another
+/// thread can close the channel between the check and the send. SSH.NET closes a channel when the host closes it or when the command is
+/// disposed. In both cases, this class first waits for any send in progress to finish, and then blocks all further sends.
 /// </remarks>
 internal sealed class SshChannelGuard : IDisposable
 {

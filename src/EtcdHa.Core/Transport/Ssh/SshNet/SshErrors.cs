@@ -19,7 +19,7 @@ internal static class SshErrors
     /// <summary>Converts an exception from a failed SSH connection attempt into an error for the operator.</summary>
     /// <param name="login">The credentials that were tried; null if the connection was not meant to log in.</param>
     /// <param name="connection">SSH.NET's connection info, which shows the offered algorithms and how far the handshake got.</param>
-    /// <param name="jumps">Used to connect again and read the reason why the host closed the connection.</param>
+    /// <param name="jumps">The helper that opens a second connection to find out why the host closed the first connection.</param>
     public static async Task<Exception> ConnectingAsync(
         Exception cause, ResolvedSshTarget target, SshLogin? login, Exception? refusal, ConnectionInfo connection, SshJumps jumps,
         CancellationToken cancellationToken)

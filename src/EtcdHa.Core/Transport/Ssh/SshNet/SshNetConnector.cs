@@ -37,18 +37,21 @@ internal sealed class SshNetConnector : ISshConnector
 
     /// <summary>Opens an SSH connection to a host and logs in.</summary>
     /// <remarks>
+    /// <para>A failure throws an exception with one of the following error IDs.</para>
     /// <para>Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm,
     /// SshConnectFailed.</para>
     /// <para>Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
     /// SshKnownHostsUnreadable, SshKnownHostsUnwritable.</para>
     /// <para>Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired,
-    /// SshPromptUnsupported. If no credential is usable: SshIdentityFile…, SshPassphraseIncorrect, SshCertificate…,
-    /// SshAgentUnavailable.</para>
-    /// <para>All of these errors can also occur for a jump host. Only a jump host causes SshJumpForwardingRefused,
-    /// SshUnreachableFromJumpHost and SshJumpChannelRefused.</para>
+    /// SshPromptUnsupported.</para>
+    /// <para>Errors when no credential is usable: SshPassphraseIncorrect, SshAgentUnavailable, and the IDs that start with SshIdentityFile
+    /// or SshCertificate.</para>
+    /// <para>All of the errors above can also occur for a jump host. Three more errors occur only with a jump host:
+    /// SshJumpForwardingRefused, SshUnreachableFromJumpHost and SshJumpChannelRefused.</para>
     /// <para>After a timeout or cancellation, this method returns immediately. The unfinished connection attempt continues in the
     /// background until its own timeout, but can no longer accept a host key.</para>
-    /// <para>Passphrases are requested only while no connection attempt is running, so a slow user cannot cause a timeout.</para>
+    /// <para>The user is prompted for key passphrases only between connection attempts, so the time spent at a prompt cannot cause a
+    /// connection timeout.</para>
     /// </remarks>
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
@@ -64,8 +67,9 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // A private key could not sign the SSH login request. If that key is encrypted, decrypt it; if it is not, stop using it.
-                // Then retry the login. The number of retries is limited, because each retry handles a different key.
+                // A private key could not sign the SSH login request. If the key is encrypted, decrypt the key. If the key is not
+                // encrypted, stop offering it to the host. Then retry the login. This loop cannot run forever, because each retry deals
+                // with a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }

@@ -6,10 +6,10 @@ using Renci.SshNet.Messages;
 namespace EtcdHa.Core.Transport.Ssh.SshNet;
 
 /// <summary>
-/// Gives access to non-public members of the SSH.NET library. EtcdHa needs these members for <see cref="SshChannelGuard"/>, and to forward
-/// TCP connections. SSH.NET's public forwarding API has three drawbacks: it opens a local port that every local user can connect to, it
-/// blocks a thread pool thread, and it does not report why the host refused a connection. The non-public members cannot change
-/// unexpectedly, because EtcdHa ships the SSH.NET version that it was tested with.
+/// Gives access to non-public APIs of the SSH.NET library. EtcdHa needs these APIs to implement <see cref="SshChannelGuard"/> and to
+/// forward TCP connections. SSH.NET's public forwarding API is not used, for three reasons. It opens a local port that every local user can
+/// connect to. It blocks a thread pool thread. It does not report why the host refused a connection. The non-public APIs cannot change
+/// unexpectedly, because EtcdHa ships with a fixed, tested version of SSH.NET.
 /// </summary>
 internal static class SshNetInternals
 {

@@ -4,11 +4,13 @@ using EtcdHa.Core.Transport.Ssh.HostKeys;
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
-/// An SSH target with every setting resolved. The order of precedence is parameters, the topology, ssh_config, and defaults.
+/// The final SSH settings for one host. Each setting comes from the first of these sources that defines it: the cmdlet's parameters, the
+/// topology, ssh_config, and the defaults.
 /// </summary>
-/// <param name="IdentityFiles">The existing private key files, in order.</param>
-/// <param name="KnownHostsFiles">The known_hosts files, in order. New keys are added to the first file.</param>
-/// <param name="HostKeyFingerprint">The pinned fingerprint, <c>SHA256:…</c>, for <see cref="EtcdHostKeyPolicy.Pinned"/>.</param>
+/// <param name="IdentityFiles">The private key files that exist on disk, in the order in which they are tried.</param>
+/// <param name="KnownHostsFiles">The known_hosts files. New host keys are added to the first file.</param>
+/// <param name="HostKeyFingerprint">The fingerprint (<c>SHA256:…</c>) that the host key must have if the host key policy is
+/// <see cref="EtcdHostKeyPolicy.Pinned"/>.</param>
 /// <param name="ConnectTimeout">The time limit for connecting and logging in.</param>
 internal sealed record ResolvedSshTarget(
     string HostName,

@@ -7,10 +7,11 @@ internal sealed class SshJumpPath(params string[] hosts)
     private const int MaximumHosts = 16;
 
     /// <summary>Appends a host to this chain of jump hosts.</summary>
-    /// <param name="subject">The member or target whose settings name the host. It becomes the Subject of any error.</param>
+    /// <param name="subject">The member or SSH target that uses this jump host. If this method throws, the value is stored in the
+    /// exception's Subject property.</param>
     /// <returns>A new chain that ends with the host. The original chain is not changed.</returns>
-    /// <exception cref="EtcdTopologyException"><c>SshJumpHostLoop</c>: the host is already in the chain;
-    /// <c>SshJumpHostsTooMany</c>.</exception>
+    /// <exception cref="EtcdTopologyException"><c>SshJumpHostLoop</c>: the host is already in the chain. <c>SshJumpHostsTooMany</c>: the
+    /// chain is too long.</exception>
     public SshJumpPath Append(ResolvedSshTarget target, object subject)
     {
         string host = target.ToString();

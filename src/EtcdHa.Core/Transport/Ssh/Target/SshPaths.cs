@@ -45,8 +45,9 @@ internal sealed class SshPaths(SshEnvironment environment)
         ];
 
     /// <summary>Determines which ssh-agent to use for an SSH login.</summary>
-    /// <param name="named">The IdentityAgent setting of the SSH target or topology; null if it is not set. The value is a path,
-    /// <c>none</c>, <c>SSH_AUTH_SOCK</c>, or <c>$</c> followed by the name of an environment variable.</param>
+    /// <param name="named">The IdentityAgent setting of the SSH target or topology; null if it is not set. The value can be the path of the
+    /// agent's socket, or <c>none</c> to disable the agent. It can also name an environment variable that contains the path, either as
+    /// <c>SSH_AUTH_SOCK</c> or in the form <c>$NAME</c>.</param>
     /// <returns>The path of the ssh-agent socket or pipe; null if the agent is disabled or the named environment variable is not
     /// set.</returns>
     public string? Agent(string? named, SshConfigDefaults config)

@@ -3,8 +3,8 @@ using System.Security;
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
-/// The passwords and the key passphrase that were passed to a cmdlet. They apply to every host whose SSH target has no secrets of its own.
-/// For jump hosts, only the key passphrase is used.
+/// The SSH login password, the sudo password and the SSH key passphrase that were passed to a cmdlet. These secrets apply to every host
+/// whose SSH target has no secrets of its own. For jump hosts, only the key passphrase is used.
 /// </summary>
 /// <param name="UserName">The user name that was passed with the login password. On every host that uses this password, EtcdHa logs in as
 /// this user.</param>

@@ -16,13 +16,16 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     /// <summary>Returns the effective SSH settings for connecting to a member's host.</summary>
     /// <param name="member">The member. If the member has no SSH target, the connection goes to the member's IP address.</param>
-    /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>, <c>SshCertificateFileMissing</c>.</exception>
-    /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>;
-    /// <c>SshFingerprintInvalid</c>: the policy is Pinned and the fingerprint is missing or not <c>SHA256:…</c>; <c>SshJumpHostLoop</c>,
-    /// <c>SshJumpHostNested</c>, <c>SshJumpHostsTooMany</c>: the chain of jump hosts is invalid.</exception>
-    /// <exception cref="EtcdSshConfigException">An explicitly named ssh_config is missing, or ssh_config is unreadable, malformed or uses
-    /// an unsupported feature: <c>SshConfigMissing</c>, <c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>,
-    /// <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c>, <c>SshConfigUnsupported</c>.</exception>
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c> or <c>SshCertificateFileMissing</c>: a private key
+    /// file or an SSH certificate file does not exist.</exception>
+    /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>.
+    /// <c>SshFingerprintInvalid</c>: the host key policy is Pinned, and the host key fingerprint is missing or does not have the form
+    /// <c>SHA256:…</c>. <c>SshJumpHostLoop</c>, <c>SshJumpHostNested</c> or <c>SshJumpHostsTooMany</c>: the chain of jump hosts is
+    /// invalid.</exception>
+    /// <exception cref="EtcdSshConfigException">The ssh_config file that the user specified is missing, or an ssh_config file is
+    /// unreadable, is malformed or uses an unsupported feature. The error ID is <c>SshConfigMissing</c>, <c>SshConfigUnreadable</c>,
+    /// <c>SshConfigWritableByOthers</c>, <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c> or
+    /// <c>SshConfigUnsupported</c>.</exception>
     public ResolvedSshTarget Resolve(EtcdMember member, EtcdTopology topology) =>
         Resolve(member.SshTarget ?? new EtcdSshTarget(member.Address, null, null), topology.Ssh, member);
 
