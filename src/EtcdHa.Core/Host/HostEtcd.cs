@@ -8,8 +8,8 @@ using EtcdHa.Core.Host.Kubelet;
 namespace EtcdHa.Core.Host;
 
 /// <summary>The state of etcd as seen from its host, rather than through etcd's API.</summary>
-/// <param name="All">All etcd processes on the host, except those that belong to unrelated user accounts.</param>
-/// <param name="Own">The etcd processes that use the member's data or ports.</param>
+/// <param name="All">The etcd processes on the host. Processes of user accounts that are unrelated to the member are left out.</param>
+/// <param name="Own">The etcd processes that use the data directory or the ports of this host's member.</param>
 /// <param name="IsKubeletRunning">Whether the kubelet service is running. Without a running kubelet, the manifest has no effect.</param>
 /// <param name="Manifest">The member's manifest; null if there is none. If a manifest exists, etcd may start at any moment.</param>
 /// <param name="Data">Which member and cluster own the data in the topology's data directory.</param>
@@ -29,7 +29,10 @@ internal sealed record HostEtcd(
     /// <summary>The query for the manifest that Stop-EtcdMember moved aside. The result is null if the member is not stopped.</summary>
     public static HostQuery<string?> StoppedQuery { get; } = new(ManifestScript, answer => Text(answer, "stopped"));
 
-    /// <summary>The manifest that Stop-EtcdMember moved aside for Start-EtcdMember; null if the member is not stopped.</summary>
+    /// <summary>
+    /// The text of the manifest that Stop-EtcdMember moved out of the static pod folder; null if the member is not stopped.
+    /// Start-EtcdMember moves this manifest back.
+    /// </summary>
     public string? Stopped { get; init; }
 
     /// <summary>The member ID and cluster ID in the data directory; null if there is no data or the IDs cannot be read.</summary>
@@ -46,7 +49,9 @@ internal sealed record HostEtcd(
     /// <summary>A file system that should hold the member's data but is not mounted; null if there is no such file system.</summary>
     public MissingMount? MissingMount { get; init; }
 
-    /// <summary>The kubeconfig of a kubelet that belongs to a Kubernetes cluster; null when the kubelet has none.</summary>
+    /// <summary>
+    /// The kubeconfig with which the host's kubelet connects to a Kubernetes cluster; null if the kubelet has no kubeconfig.
+    /// </summary>
     public string? Kubeconfig { get; init; }
 
     /// <summary>

@@ -10,14 +10,15 @@ internal sealed record JournalLine
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
     /// <summary>
-    /// The type of the line: <c>run</c> (a cmdlet started), <c>step</c> (a plan step started), <c>done</c> (the step ended), <c>end</c>
-    /// (the cmdlet ended) or <c>noted</c> (an interruption was reported).
+    /// The event that this journal line records. The values are <c>run</c> (a cmdlet started), <c>step</c> (a plan step started),
+    /// <c>done</c> (a plan step ended), <c>end</c> (a cmdlet ended) and <c>noted</c> (the user was told that a cmdlet had been
+    /// interrupted).
     /// </summary>
     public required string Kind { get; init; }
 
     public required string RunId { get; init; }
 
-    /// <summary>The time of the event in UTC, from the workstation's clock.</summary>
+    /// <summary>The time of the event that this journal line records, in UTC, from the workstation's clock.</summary>
     public required DateTimeOffset At { get; init; }
 
     public string? Owner { get; init; }

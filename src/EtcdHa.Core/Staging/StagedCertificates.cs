@@ -16,35 +16,37 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     /// thread pool, never on the caller's thread. This method can be called for several members concurrently.
     /// </summary>
     /// <remarks>
-    /// Each key is written before its certificate. If the cmdlet is interrupted between the two writes, the next call issues the
-    /// certificate for the existing key. (kubeadm would stop with an error.) An existing key is replaced only if
-    /// <paramref name="replacement"/> requests that. If the cmdlet is interrupted while it replaces a key, the old certificate does not
-    /// match the new key. The next call reports the mismatch, and the user must request the replacement again.
+    /// Each private key is written before its certificate. If the cmdlet is interrupted between the two writes, the next call issues the
+    /// certificate for the existing key, whereas kubeadm would stop with an error. An existing key is replaced only if
+    /// <paramref name="replacement"/> asks for its replacement. If the cmdlet is interrupted while it replaces a key, the old certificate
+    /// does not match the new key. The next call then reports the mismatch, and the user must request the replacement again.
     /// </remarks>
-    /// <returns>The member's certificate set, with status Created if none of the four certificates existed, Unchanged if all were valid,
-    /// and otherwise Updated. Each certificate also has its own status.</returns>
-    /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>: existing files do not match the topology, including three
-    /// cases that kubeadm overlooks: a missing key, a mismatched key, and different SANs. <c>CaKeyMissing</c>: a certificate must be
-    /// issued, but the CA key is not in the staging folder. <c>CaNotFound</c>, or the staged CA is invalid.</exception>
-    /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>.</exception>
+    /// <returns>The member's certificate set. Its status is Created if none of the member's four certificates existed, Unchanged if all
+    /// four were valid, and Updated in all other cases. Each certificate also has its own status.</returns>
+    /// <exception cref="EtcdCertificateException"><c>CertificateSetInvalid</c>: existing certificate files are invalid or do not match the
+    /// topology. Unlike kubeadm, this method also detects a missing key, a mismatched key, and wrong SANs. <c>CaKeyMissing</c>: a
+    /// certificate must be issued, but the CA key is not in the staging folder. <c>CaNotFound</c>: the staging folder has no CA. This
+    /// exception is also thrown if the CA in the staging folder is invalid.</exception>
+    /// <exception cref="EtcdTopologyException"><c>CertificateSanInvalid</c>: a SAN is not a valid IP address or DNS name.</exception>
     public Task<EtcdCertificateSet> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(replacement, KubeadmCertificates.LeafNames, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Reissues the named certificates with new keys, even if they are valid. Also issues missing certificates, and keeps all others.
     /// </summary>
-    /// <param name="names">kubeadm's base names of the certificates.</param>
+    /// <param name="names">The certificates to reissue. Each name is a kubeadm file name without its extension, such as
+    /// <c>etcd/server</c>.</param>
     /// <exception cref="EtcdCertificateException">See <see cref="EnsureAsync"/>.</exception>
     public Task<EtcdCertificateSet> RenewAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Lists the missing certificates that <see cref="EnsureAsync"/> would issue, without writing anything. This method throws the same
-    /// errors as <see cref="EnsureAsync"/>. However, it accepts a certificate whose private key is no longer in the staging folder, because
-    /// the member's host still has that key.
+    /// Lists the member's certificates that are missing from the staging folder, without writing anything. The existing certificates are
+    /// validated as in <see cref="EnsureAsync"/>, with one exception. A private key that is missing from the staging folder is not an
+    /// error, because the member's host still has that key.
     /// </summary>
-    /// <returns>The certificates' base names, such as <c>etcd/server</c>, in kubeadm's order. <see cref="KubeadmCertificates.CaName"/>
-    /// comes first if the member has no copy of the CA certificate.</returns>
+    /// <returns>The names of the missing certificates, such as <c>etcd/server</c>, in the order in which kubeadm creates them. If the
+    /// member's copy of the CA certificate is missing, the list starts with <see cref="KubeadmCertificates.CaName"/>.</returns>
     public IReadOnlyList<string> Missing()
     {
         if (!folder.HasCertificates)
@@ -62,7 +64,10 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             : [KubeadmCertificates.CaName, .. missing];
     }
 
-    /// <summary>Throws if the staged CA cannot reissue the member's invalid or missing certificates. Writes nothing.</summary>
+    /// <summary>
+    /// Throws if the CA in the staging folder cannot issue replacements for the member's invalid or missing certificates. This method
+    /// writes no files.
+    /// </summary>
     /// <exception cref="EtcdCertificateException"><c>CaKeyMissing</c>, <c>CertificateNamesForbidden</c>.</exception>
     public void RequireSigner()
     {
@@ -196,7 +201,7 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
             pem is not null ? CertificateChecks.CheckLeaf(pem, compared, ca.CertificatePem, profile, topology.KeyAlgorithm, now)
             : publicHalf is null ? []
             : key is null ? [publicHalf.Problem!]
-            : key.Algorithm != topology.KeyAlgorithm ? [$"the key has no certificate, and {WrongAlgorithm(key, topology)}"]
+            : key.Algorithm != topology.KeyAlgorithm ? [$"the private key has no certificate, and {WrongAlgorithm(key, topology)}"]
             : [];
         return new Leaf(profile, pem, publicHalf is not null, findings);
     }
@@ -251,7 +256,10 @@ internal sealed class StagedCertificates(StagingFolder folder, EtcdTopology topo
     {
         public bool IsValid => Pem is not null && Findings.Count == 0;
 
-        /// <summary>Whether an interrupted cmdlet left a usable key that has no certificate yet.</summary>
+        /// <summary>
+        /// Whether the staging folder has a usable private key but no certificate for that key. This happens if a cmdlet is interrupted
+        /// after it has written the key.
+        /// </summary>
         public bool AwaitsCertificate => Pem is null && HasKey && Findings.Count == 0;
     }
 }

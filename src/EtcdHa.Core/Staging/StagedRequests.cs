@@ -14,8 +14,8 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     /// been canceled. Keys are generated in parallel on the thread pool. This method can be called for several members concurrently.
     /// </summary>
     /// <remarks>
-    /// If a valid key has no CSR, the CSR is created for that existing key. This happens after an interrupted cmdlet, or when a certificate
-    /// is being renewed. If a key is replaced, the certificate of the old key is deleted.
+    /// A valid private key may exist without a CSR, for example after an interrupted cmdlet or during a certificate renewal. That key is
+    /// kept and gets a new CSR. If this method replaces a key, it also deletes the certificate that was issued for the old key.
     /// </remarks>
     /// <returns>One CSR per leaf certificate. The status is Created for a new CSR, Updated for a replaced CSR, and Unchanged for a kept
     /// CSR.</returns>
@@ -24,8 +24,11 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
     public Task<IReadOnlyList<EtcdCertificateRequest>> EnsureAsync(CertificateReplacement replacement, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(replacement, KubeadmCertificates.LeafNames, cancellationToken), cancellationToken);
 
-    /// <summary>Creates new keys and requests for the named certificates, even if they are valid, and deletes those certificates.</summary>
-    /// <param name="names">kubeadm's base names of the certificates.</param>
+    /// <summary>
+    /// Creates a new private key and a new certificate signing request for each named certificate, and deletes the existing certificate.
+    /// This happens even if the existing files are valid.
+    /// </summary>
+    /// <param name="names">The names that kubeadm uses for the certificates, such as <c>etcd/peer</c>.</param>
     public Task<IReadOnlyList<EtcdCertificateRequest>> RenewAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
         => Task.Run(() => MakeAsync(CertificateReplacement.All, names, cancellationToken), cancellationToken);
 
@@ -78,8 +81,8 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             _files.Delete(certificatePath);
         }
 
-        // Allow an existing key file to be overwritten if the certificate signing request uses the key from that same file. Overwriting
-        // then only converts the key to kubeadm's format, so no key is lost.
+        // An existing private key file may be overwritten if it already holds the key that is about to be written. Overwriting then only
+        // converts the file to kubeadm's format, so no key is lost.
         bool keyKept = folder.ReadPublicKey(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);
@@ -98,7 +101,7 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             : publicHalf.Problem is { } problem ? $"{profile.KeyFile}: {problem}"
             : key!.Algorithm != topology.KeyAlgorithm ? $"{profile.KeyFile}: {StagedCertificates.WrongAlgorithm(key, topology)}"
             : certificate is not null && !CertificateChecks.IsKeyOf(certificate, publicHalf)
-                ? $"{profile.CertificateFile}: the key belongs to another certificate"
+                ? $"{profile.CertificateFile}: the certificate does not match its private key"
             : null;
         List<string> findings = finding is null ? [] : [finding];
         if (request is not null && publicHalf?.PublicKeyInfo is not null

@@ -12,8 +12,9 @@ public enum EtcdDataOwner
     ThisMember,
 
     /// <summary>
-    /// The etcd data directory belongs to the topology's cluster. However, the member ID in the data is not the ID that the topology
-    /// implies for the host's member. Either that member joined after the cluster was bootstrapped, or the data belongs to another member.
+    /// The etcd data directory belongs to the topology's cluster, but not necessarily to this host's member. The member ID in the data
+    /// differs from the ID that EtcdHa computes for the member from the topology. Either the member joined after the cluster was
+    /// bootstrapped, or the data belongs to another member.
     /// </summary>
     ThisCluster,
 

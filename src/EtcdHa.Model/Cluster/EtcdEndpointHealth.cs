@@ -9,10 +9,13 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// <summary>The topology, if the endpoint was taken from a topology.</summary>
     public EtcdTopology? Topology { get; init; }
 
-    /// <summary>The member, if the endpoint was taken from a topology.</summary>
+    /// <summary>The member that the checked endpoint belongs to; null if the endpoint was not taken from a topology.</summary>
     public EtcdMember? Member { get; init; }
 
-    /// <summary>The absolute path of the staging folder on the workstation. Binds to the next cmdlet in the pipeline.</summary>
+    /// <summary>
+    /// The absolute path of the staging folder on the workstation. If you pipe this object to another cmdlet, that cmdlet uses this staging
+    /// folder.
+    /// </summary>
     public string? StagingPath { get; init; }
 
     /// <summary>
@@ -28,8 +31,8 @@ public sealed record EtcdEndpointHealth : ICompactJson
     public required bool Healthy { get; init; }
 
     /// <summary>
-    /// Whether a linearizable read succeeded, which shows that the member has quorum, regardless of alarms. False if the member responded
-    /// but the read failed, or if it is a learner. Null if the member did not respond.
+    /// Whether the member has quorum. True if a linearizable read on the member succeeded, even if an etcd alarm is active. False if the
+    /// member responded but the read failed, or if the member is a learner. Null if the member did not respond.
     /// </summary>
     public bool? HasQuorum { get; init; }
 
@@ -90,7 +93,8 @@ public sealed record EtcdEndpointHealth : ICompactJson
     public long? DbSize { get; init; }
 
     /// <summary>
-    /// The bytes of the database file that hold data, which is the size after defragmentation. Null for etcd 3.3 and earlier.
+    /// The number of bytes in use in etcd's database file. Defragmentation would shrink the file to this size. Null for etcd 3.3 and
+    /// earlier.
     /// </summary>
     public long? DbSizeInUse { get; init; }
 
@@ -106,12 +110,16 @@ public sealed record EtcdEndpointHealth : ICompactJson
     /// </summary>
     public string? DowngradeTarget { get; init; }
 
-    /// <summary>Active alarms, such as <c>NOSPACE</c>; an alarm of one member makes every endpoint unhealthy.</summary>
+    /// <summary>
+    /// The cluster's active etcd alarms, such as <c>NOSPACE</c>. If any member has an alarm, every endpoint of the cluster is reported as
+    /// unhealthy.
+    /// </summary>
     public IReadOnlyList<string> Alarms { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>
-    /// A warning if the member ID or cluster ID that the endpoint reported shows that it belongs to a different cluster than the topology
-    /// describes. Empty if the IDs match the topology or cannot be compared. This warning does not make the endpoint unhealthy.
+    /// A warning that the endpoint belongs to a different cluster than the cluster in the topology. EtcdHa detects this from the member ID
+    /// and cluster ID that the endpoint reports. The value is empty if the IDs match the topology or cannot be compared. This warning does
+    /// not make the endpoint unhealthy.
     /// </summary>
     public string Warning { get; init; } = "";
 

@@ -4,11 +4,11 @@ using System.Resources;
 namespace EtcdHa;
 
 /// <summary>
-/// The base class of all EtcdHa errors. The texts come from <c>Errors.resx</c>: the key <c>&lt;id&gt;</c> has the message, and
-/// <c>&lt;id&gt;.Action</c> has the recommended action.
+/// The base class of all EtcdHa errors. Each error has two texts in <c>Errors.resx</c>. The message is stored under the error ID, and the
+/// recommended action is stored under the error ID followed by <c>.Action</c>.
 /// </summary>
 /// <param name="cause">The inner exception, if any.</param>
-/// <param name="errorId">The resource key.</param>
+/// <param name="errorId">The error ID.</param>
 /// <param name="arguments">The values for the placeholders in the texts. Must not contain secrets.</param>
 public abstract class EtcdHaException(Exception? cause, EtcdError errorId, object?[] arguments)
     : Exception(Format($"{errorId}", arguments), cause)
@@ -25,14 +25,14 @@ public abstract class EtcdHaException(Exception? cause, EtcdError errorId, objec
     public string RecommendedAction { get; } = Format($"{errorId}.Action", arguments);
 
     /// <summary>
-    /// The member, host, path or value that the error is about, used as the ErrorRecord's target object. Defaults to the first message
-    /// argument.
+    /// The member, host, path or value that the error is about. It becomes the TargetObject of PowerShell's ErrorRecord. The default is the
+    /// first value that is inserted into the error message.
     /// </summary>
     public object? Subject { get; init; } = arguments.FirstOrDefault();
 
     /// <summary>
-    /// If this error made a cmdlet fail while it was changing a cluster, the result of that cmdlet, including its steps and all its errors.
-    /// Otherwise null.
+    /// The result of the cluster operation that failed with this error, including the operation's steps and all its errors. Null if the
+    /// error did not occur while a cmdlet was changing a cluster.
     /// </summary>
     public EtcdOperation? Operation { get; set; }
 

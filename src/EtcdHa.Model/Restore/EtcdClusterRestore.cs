@@ -35,9 +35,10 @@ public sealed record EtcdClusterRestore : ICompactJson
     public ulong? RestoredTerm { get; init; }
 
     /// <summary>
-    /// The highest etcd revision that existed before the restore, either in the restore's source or in the data on a reachable host. If
-    /// this revision is higher than RestoredRevision, the newer writes exist only in the old data directories that the restore renamed. A
-    /// lost host may have had an even higher revision.
+    /// The highest etcd revision that is known to have existed before the cluster was restored. The value is the highest revision in the
+    /// restored data and in the old data directories of all reachable hosts. An unreachable host may have had a higher revision. If this
+    /// value exceeds RestoredRevision, the restored cluster lacks some writes. Those writes exist only in the old data directories, which
+    /// were renamed during the restore.
     /// </summary>
     public long NewestKnownRevision { get; init; }
 

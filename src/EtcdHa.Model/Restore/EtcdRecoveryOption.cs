@@ -10,8 +10,8 @@ public sealed record EtcdRecoveryOption : ICompactJson
     public int? Number { get; init; }
 
     /// <summary>
-    /// An instruction that tells the operator what to do for this recovery option. Empty if the member data or snapshot that the option
-    /// needs is unusable.
+    /// The instructions for recovering the cluster with this option. Empty if the option is unavailable because it depends on an unusable
+    /// snapshot or on unusable member data.
     /// </summary>
     public string Description { get; init; } = "";
 
@@ -47,8 +47,9 @@ public sealed record EtcdRecoveryOption : ICompactJson
     public ulong? Term { get; init; }
 
     /// <summary>
-    /// When the data that this recovery option uses was written. For a member's data, this is the time of the last write, by the host's
-    /// clock. For a snapshot, this is the time of the backup, or null if that time was not recorded.
+    /// The time of the data that this option would recover the cluster from. If the option uses a member's data directory, the value is the
+    /// time of the last write, according to the host's clock. If the option uses a snapshot, the value is the time of the backup, or null
+    /// if that time was not recorded.
     /// </summary>
     public DateTimeOffset? WrittenAt { get; init; }
 

@@ -1,8 +1,9 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The SSH options for one host (<see cref="EtcdSshTarget"/>) or for all hosts of a topology (<see cref="EtcdSshSettings"/>). A null option
-/// of a host falls back to the topology, then to <c>~/.ssh/config</c>, then to OpenSSH's default.
+/// The SSH options for one host (<see cref="EtcdSshTarget"/>) or for all hosts of a topology (<see cref="EtcdSshSettings"/>). If an option
+/// is null for a host, the topology's value is used. If the topology does not set the option either, the value comes from
+/// <c>~/.ssh/config</c>, or finally from OpenSSH's default.
 /// </summary>
 public abstract record EtcdSshOptions : ICompactJson
 {
@@ -25,8 +26,9 @@ public abstract record EtcdSshOptions : ICompactJson
     public bool? IdentitiesOnly { get; init; }
 
     /// <summary>
-    /// The ssh-agent: the path of its socket or pipe, <c>none</c>, or <c>SSH_AUTH_SOCK</c> to read the path from that environment variable.
-    /// The default is <c>SSH_AUTH_SOCK</c>, and on Windows the pipe of the OpenSSH agent.
+    /// Which ssh-agent to use. Specify the path of the agent's socket or pipe, or <c>none</c> to use no agent. The default value is
+    /// <c>SSH_AUTH_SOCK</c>, which means that the path is read from the SSH_AUTH_SOCK environment variable. On Windows, if that variable is
+    /// not set, the default is the named pipe of the OpenSSH agent.
     /// </summary>
     public string? IdentityAgent { get; init; }
 
@@ -46,8 +48,9 @@ public abstract record EtcdSshOptions : ICompactJson
     public EtcdSudoMode? SudoMode { get; init; }
 
     /// <summary>
-    /// The jump hosts, starting with the first hop; empty for a direct connection. The default is ProxyJump from ssh_config. Jump hosts
-    /// inherit the topology's keys, known_hosts files and host key policy, but not its user or port.
+    /// The SSH jump hosts, in the order in which the connection passes through them; empty for a direct connection. The default is
+    /// ProxyJump from ssh_config. Jump hosts use the topology's SSH keys, known_hosts files and host key policy. They do not use the
+    /// topology's SSH user or port.
     /// </summary>
     public IReadOnlyList<EtcdSshTarget>? JumpHost { get; init => field = IndexedList.Of(value); }
 

@@ -11,14 +11,18 @@ namespace EtcdHa.Completion;
 public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribute
 {
     /// <summary>
-    /// Converts each hashtable in the argument to an object, by passing its entries to the cmdlet that this attribute names. Other
-    /// arguments are left for PowerShell to convert.
+    /// Converts each hashtable in a parameter's value to an object. To create the object, this method calls the cmdlet given to the
+    /// attribute's constructor, such as New-EtcdMember. The hashtable's entries become the arguments of that cmdlet. Values that are not
+    /// hashtables are left for PowerShell to convert.
     /// </summary>
-    /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the parameters.</exception>
+    /// <exception cref="ArgumentTransformationMetadataException">The called cmdlet rejects the hashtable's entries.</exception>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 
-    /// <summary>Runs a cmdlet with a hashtable of parameters or a piped object, and returns its result.</summary>
+    /// <summary>
+    /// Runs the given cmdlet and returns its output. The cmdlet receives the entries of <paramref name="parameters"/> as arguments, or
+    /// <paramref name="input"/> as pipeline input.
+    /// </summary>
     /// <exception cref="ArgumentTransformationMetadataException">The cmdlet rejects the input.</exception>
     internal static object Create(Type cmdlet, IDictionary parameters, object? input = null)
     {

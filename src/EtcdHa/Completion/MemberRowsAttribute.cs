@@ -11,9 +11,9 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 {
-    // Stores the validation error of each invalid input row, such as a CSV row. PowerShell silently skips piped input that it cannot
-    // convert, so a member would be lost unnoticed. To prevent this, an invalid row is converted to a placeholder member, which is the key
-    // in this table. The cmdlet then calls RefusalOf to get the error.
+    // Maps a placeholder member to the validation error of an invalid input row, such as a CSV row. PowerShell silently skips piped input
+    // that it cannot convert, so the member in an invalid row would be lost unnoticed. To prevent that loss, an invalid row is converted to
+    // a placeholder member. The cmdlet later passes the placeholder to RefusalOf to get the row's error.
     private static readonly ConditionalWeakTable<EtcdMember, Exception> Refused = [];
 
     /// <summary>
@@ -22,7 +22,10 @@ public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
         => inputData.Unwrapped() is object?[] list ? Array.ConvertAll(list, Convert) : Convert(inputData);
 
-    /// <summary>Returns the validation error if the member is a placeholder for an invalid input row; null for a valid member.</summary>
+    /// <summary>
+    /// Returns the validation error of the input row, such as a CSV row, from which the given member object was created. Returns null if
+    /// the row was valid.
+    /// </summary>
     internal static Exception? RefusalOf(EtcdMember member) => Refused.TryGetValue(member, out Exception? refusal) ? refusal : null;
 
     private static object? Convert(object? item)

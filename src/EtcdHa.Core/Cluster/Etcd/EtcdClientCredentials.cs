@@ -12,11 +12,14 @@ internal sealed class EtcdClientCredentials : IDisposable
 {
     private readonly X509Certificate2Collection _clientChain = [];
 
-    /// <param name="caPem">The etcd CA in PEM format, or several during a CA rotation. Each is a trust anchor, as in etcd.</param>
+    /// <summary>Loads an etcd client certificate, its private key and the CAs to trust.</summary>
+    /// <param name="caPem">The etcd CA certificate in PEM format, or several CA certificates during a CA rotation. All of them are trusted,
+    /// as in etcd.</param>
     /// <param name="certificatePem">The client certificate in PEM format, optionally followed by intermediate CAs.</param>
     /// <param name="keyPem">The unencrypted private key in PEM format (PKCS#8, PKCS#1 or SEC 1). The caller may clear it later.</param>
     /// <exception cref="EtcdCertificateException"><c>EtcdCaCertificateInvalid</c>, <c>EtcdClientCertificateInvalid</c>,
-    /// <c>EtcdClientKeyInvalid</c>: the PEM text is invalid. <c>ClientKeyLoadFailed</c>: the operating system failed.</exception>
+    /// <c>EtcdClientKeyInvalid</c>: the PEM text is invalid. <c>ClientKeyLoadFailed</c>: the key is valid, but the operating system could
+    /// not load it.</exception>
     public EtcdClientCredentials(string caPem, string certificatePem, ReadOnlySpan<char> keyPem)
     {
         Trust = ReadAll(caPem, EtcdError.EtcdCaCertificateInvalid);
@@ -97,8 +100,9 @@ internal sealed class EtcdClientCredentials : IDisposable
     }
 
     /// <summary>
-    /// Creates the error for a client private key that could not be loaded. .NET throws the same exceptions for an invalid key and for a
-    /// failure of the operating system, so this method checks the key to find out which happened.
+    /// Creates the error for a client private key that could not be loaded. The cause is either an invalid key or a failure of the
+    /// operating system, and .NET throws the same exceptions for both. This method therefore validates the key itself to determine the
+    /// cause.
     /// </summary>
     internal static EtcdCertificateException KeyError(Exception error, X509Certificate2 certificate, ReadOnlySpan<char> keyPem)
     {
@@ -138,7 +142,7 @@ internal sealed class EtcdClientCredentials : IDisposable
     }
 
     /// <summary>
-    /// Returns a copy of the certificate whose private key is in a Windows key store. Schannel, the TLS library of Windows, cannot use a
+    /// Copies a certificate, and stores the copy's private key in a Windows key store. Schannel, the TLS library of Windows, cannot use a
     /// private key that exists only in memory. The copy is made by exporting and importing the certificate as PKCS#12.
     /// </summary>
     private static X509Certificate2 ForSchannel(X509Certificate2 certificate)

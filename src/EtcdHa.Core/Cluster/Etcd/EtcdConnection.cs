@@ -57,6 +57,7 @@ internal sealed partial class EtcdConnection : IDisposable
     /// <summary>The expiry time of the member's server certificate.</summary>
     public DateTimeOffset? CertificateNotAfter => (_stream.RemoteCertificate as X509Certificate2)?.NotAfter.ToUniversalTime();
 
+    /// <summary>Opens an HTTP/2 connection over TLS to an etcd member.</summary>
     /// <exception cref="EtcdConnectionException">The connection failed, or <paramref name="cancellation"/> was canceled while
     /// connecting.</exception>
     public static async Task<EtcdConnection> OpenAsync(
@@ -69,7 +70,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
 
         await stream.DisposeAsync();
-        throw new EtcdConnectionException("server does not offer HTTP/2, so it is not an etcd client port");
+        throw new EtcdConnectionException("the server does not offer HTTP/2, so the port is not an etcd client port");
     }
 
     /// <summary>
@@ -103,8 +104,9 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Checks whether a client port or peer port accepts the client certificate, by requesting /version. Only a response confirms this,
-    /// because in TLS 1.3 the handshake also appears to succeed for a client that is then refused.
+    /// Checks whether an etcd member accepts a client certificate on its client port or peer port. The method requests /version and waits
+    /// for the response. A successful handshake is not enough: with TLS 1.3, a server rejects a certificate only after the handshake
+    /// appears complete to the client.
     /// </summary>
     /// <returns>False if the server closed the connection.</returns>
     /// <exception cref="EtcdConnectionException">The server is unreachable, timed out, or has an untrusted certificate.</exception>
@@ -127,9 +129,10 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Returns the cluster version, such as <c>3.5.0</c>, which is the lowest version of any member. The gRPC API does not report it.
+    /// Asks a member for etcd's cluster version, such as <c>3.5.0</c>. The cluster version is the lowest etcd version among the members.
+    /// This method requests /version over HTTP, because the gRPC API does not report the cluster version.
     /// </summary>
-    /// <returns>Null if the member did not report the version.</returns>
+    /// <returns>Null if the member did not report the cluster version.</returns>
     /// <exception cref="EtcdConnectionException">The member is unreachable, timed out, or has an untrusted certificate.</exception>
     public static Task<string?> ClusterVersionAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, CancellationToken cancellation)
@@ -167,8 +170,7 @@ internal sealed partial class EtcdConnection : IDisposable
     [GeneratedRegex("\"cmdline\": *\\[\"(.*)\"\\]", RegexOptions.CultureInvariant)]
     private static partial Regex CommandLine();
 
-    // Connects to a member and waits until the member sends its first byte. If the request argument is not empty, those bytes are sent
-    // before the wait.
+    // Connects to a member, sends the given request bytes if there are any, and waits for the first byte from the member.
     private static async Task RequireAnswerAsync(
         EtcdEndpoint endpoint, EtcdClientCredentials credentials, List<SslApplicationProtocol> protocols, byte[] request,
         CancellationToken cancellation)
@@ -229,6 +231,7 @@ internal sealed partial class EtcdConnection : IDisposable
         }
     }
 
+    /// <summary>Opens a TCP connection to an etcd endpoint, either directly or through an SSH tunnel.</summary>
     /// <exception cref="EtcdConnectionException">The endpoint is unreachable.</exception>
     internal static async Task<Stream> DialAsync(EtcdEndpoint endpoint, CancellationToken cancellation)
     {
@@ -281,8 +284,8 @@ internal sealed partial class EtcdConnection : IDisposable
     }
 
     /// <summary>
-    /// Gives the already open TLS stream to .NET's HTTP handler when the handler asks for a connection. Every later call fails, so the
-    /// handler cannot reconnect after the connection is lost.
+    /// Gives the already open TLS stream to .NET's HTTP handler when the handler asks for a connection. Only the first call of this method
+    /// succeeds, so the handler cannot reconnect after the connection is lost.
     /// </summary>
     private ValueTask<Stream> TakeStream() => Interlocked.Exchange(ref _handedOut, 1) == 0
         ? ValueTask.FromResult<Stream>(_stream)

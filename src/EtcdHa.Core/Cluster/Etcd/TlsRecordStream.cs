@@ -27,12 +27,12 @@ internal sealed class TlsRecordStream(Stream inner) : Stream
     /// <summary>True if the server's first bytes are not a TLS record.</summary>
     public bool IsNotTls { get; private set; }
 
-    /// <summary>The last unencrypted alert from the server, or null.</summary>
+    /// <summary>The last unencrypted TLS alert that the server sent; null if the server sent none.</summary>
     public TlsAlert? Alert { get; private set; }
 
     /// <summary>
-    /// True if the server's last TLS record looks like an encrypted alert. A normal close looks the same, so this indicates a failure only
-    /// if the TLS library has also thrown an exception.
+    /// Whether the server's last TLS record looks like an encrypted alert. A server that closes the connection normally sends a record that
+    /// looks the same. A true value therefore indicates a failure only if the TLS library has also thrown an exception.
     /// </summary>
     public bool EndsWithEncryptedAlert { get; private set; }
 

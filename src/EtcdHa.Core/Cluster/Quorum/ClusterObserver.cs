@@ -28,8 +28,8 @@ internal sealed class ClusterObserver(
     public void Reset() => _last = null;
 
     /// <summary>
-    /// Records that EtcdHa has requested a leadership transfer, so that the resulting new Raft term does not count as a sign of an unstable
-    /// cluster.
+    /// Remembers that EtcdHa has requested a leadership transfer. The transfer starts a new Raft term, which would otherwise be mistaken
+    /// for a sign of an unstable cluster.
     /// </summary>
     public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
 
@@ -101,9 +101,9 @@ internal sealed class ClusterObserver(
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
     ];
 
-    // Matches an entry of etcd's member list to a member of the topology. Four criteria are tried in order: the peer URL, the member name,
-    // the member ID that the member's endpoint reports, and the --name flag of etcd on the member's host. If two endpoints report the same
-    // member ID, they are treated as one member.
+    // Matches an entry of etcd's member list to a member of the topology. The method first compares peer URLs, and then member names. Next,
+    // it compares the entry's ID with the member ID that each endpoint reports. Finally, it compares the entry's name with the --name flag
+    // of etcd on each host. Two endpoints that report the same member ID are treated as one member.
     private async Task<EtcdQuorumMember> OfListAsync(
         EtcdClusterMember entry, IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId,
         CancellationToken cancellationToken)
@@ -135,7 +135,7 @@ internal sealed class ClusterObserver(
         Endpoint = row.Endpoint,
         Healthy = false,
         Took = row.Took,
-        Error = $"a different member, {row.MemberId}, responds at this member's URL",
+        Error = $"a different etcd member (ID {row.MemberId}) responds at this member's URL",
     };
 
     private static EtcdEndpointHealth NeverStartedResult(EtcdClusterMember entry) => new()
@@ -152,7 +152,7 @@ internal sealed class ClusterObserver(
         EtcdMember? member, EtcdClusterMember? entry, EtcdEndpointHealth row, HostEtcd? host, string? clusterId)
     {
         (EtcdServingState service, string reason) = clusterId is not null && row.ClusterId is { } other && other != clusterId
-                ? (EtcdServingState.NotServing, $"the member belongs to another cluster, {other}")
+                ? (EtcdServingState.NotServing, $"the member belongs to another cluster (cluster ID {other})")
             : row.HasQuorum == true ? (EtcdServingState.Serving, "")
             : row.HasQuorum == false ? (EtcdServingState.NotServing, row.Healthy ? $"the member is a {row.Role}" : row.Error)
             : host is { Own.Count: 0 }

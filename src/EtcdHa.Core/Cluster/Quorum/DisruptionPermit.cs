@@ -25,8 +25,8 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     public EtcdQuorumReason Reason { get; init; }
 
     /// <summary>
-    /// Whether the member can be expected to become healthy after it is started. False if the cluster had no quorum beforehand, because the
-    /// member then stays unhealthy until enough other members are running.
+    /// Whether the member can be expected to become healthy after it is started. False if the cluster has no quorum before the member is
+    /// started. In that case, the member stays unhealthy until enough other members are running.
     /// </summary>
     public bool CanBecomeHealthy => Reason is not (EtcdQuorumReason.QuorumAlreadyLost or EtcdQuorumReason.ClusterNotRunning);
 
@@ -36,7 +36,7 @@ internal sealed record DisruptionPermit(EtcdMember Member, HostEtcd Before, Step
     public bool KeepsManifest => Change.Step is FileStep { Effect: StepEffect.RestartsEtcd } file
         && Encoding.UTF8.GetString(file.Content.Span) == (Before.Manifest ?? Before.Stopped);
 
-    /// <summary>Whether the change makes the kubelet stop etcd and start a new process.</summary>
+    /// <summary>Whether the planned change to the member's host makes the kubelet restart etcd.</summary>
     public bool RestartsEtcd => Change.Step.Effect == StepEffect.RestartsEtcd
         && !(Change is { ChangesContent: true, Step: FileStep file } && Before.Manifest is { } old
             && ManifestDifference.IsSamePod(old, Encoding.UTF8.GetString(file.Content.Span)));

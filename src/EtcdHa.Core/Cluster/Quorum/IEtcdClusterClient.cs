@@ -12,14 +12,14 @@ internal interface IEtcdClusterClient
     void ReloadCredentials();
 
     /// <summary>Checks the health of all members of a topology in parallel.</summary>
-    /// <param name="topology">The topology. Callers must pass the same instance in every call.</param>
+    /// <param name="topology">The cluster's topology. Every call on this client must pass the same topology object.</param>
     /// <returns>One result per member, in topology order. If a member does not respond, its result contains the reason.</returns>
     /// <exception cref="EtcdCertificateException">No client certificate is available.</exception>
     Task<IReadOnlyList<EtcdEndpointHealth>> CheckAsync(EtcdTopology topology, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Checks the health of a member that is in the member list but not in the topology. A response from a different member at the same URL
-    /// does not count.
+    /// Checks the health of a member that is in etcd's member list but not in the topology. If a different member responds at this member's
+    /// URL, this member is not reported as healthy.
     /// </summary>
     Task<EtcdEndpointHealth> CheckAsync(EtcdTopology topology, EtcdClusterMember listed, CancellationToken cancellationToken);
 
@@ -32,8 +32,9 @@ internal interface IEtcdClusterClient
     /// <exception cref="EtcdClusterException"><c>LeaderTransferFailed</c>.</exception>
     Task MoveLeaderAsync(EtcdTopology topology, EtcdMember leader, string targetId, CancellationToken cancellationToken);
 
-    /// <summary>Sends a membership change to a voter once, without retries.</summary>
-    /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>: the change may still have been applied.</exception>
+    /// <summary>Sends a request to change the cluster's membership to one voting member. The request is never retried.</summary>
+    /// <exception cref="EtcdClusterException"><c>MembershipChangeFailed</c>: the request failed, but etcd may have applied the change
+    /// anyway.</exception>
     Task ChangeMembersAsync(EtcdTopology topology, EtcdMember endpoint, MemberChange change, CancellationToken cancellationToken);
 
     /// <summary>Returns a member's hash of its data at a revision. Revision 0 means the latest revision.</summary>
@@ -45,13 +46,16 @@ internal interface IEtcdClusterClient
     /// </summary>
     Task<string?> ClusterVersionAsync(EtcdTopology topology, EtcdMember member, CancellationToken cancellationToken);
 
-    /// <summary>Streams a snapshot from a member. The stream ends with the database's SHA-256.</summary>
-    /// <param name="progress">Called with the bytes received and the total bytes.</param>
-    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>.</exception>
+    /// <summary>
+    /// Downloads a snapshot from a member into a stream. The snapshot ends with the SHA-256 checksum of the etcd database.
+    /// </summary>
+    /// <param name="progress">Called with the number of bytes received so far and the total size of the snapshot.</param>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>: the snapshot could not be downloaded.</exception>
     Task SaveSnapshotAsync(
         EtcdTopology topology, EtcdMember member, Stream destination, Action<long, long>? progress, CancellationToken cancellationToken);
 
     /// <summary>Sends an etcd API request, such as a maintenance request, to one member.</summary>
-    /// <exception cref="EtcdClusterException">The request failed. <paramref name="call"/> specifies which error ID is reported.</exception>
+    /// <exception cref="EtcdClusterException">The request failed. The exception's error ID is taken from
+    /// <paramref name="call"/>.</exception>
     Task<T> CallAsync<T>(EtcdTopology topology, EtcdMember member, EtcdCall<T> call, CancellationToken cancellationToken);
 }

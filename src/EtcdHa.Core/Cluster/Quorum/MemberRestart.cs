@@ -8,13 +8,15 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Restarts a member with its current manifest. The kubelet does not restart a pod whose manifest is unchanged. The restart therefore moves
-/// the manifest out of the static pod folder, waits for etcd to exit, and moves the manifest back, even after a failure.
+/// Restarts a member with its current manifest. The kubelet does not restart a pod whose manifest is unchanged. This class therefore moves
+/// the manifest out of the static pod folder, waits for etcd to exit, and moves the manifest back. The manifest is moved back even if the
+/// restart fails.
 /// </summary>
 internal static class MemberRestart
 {
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(90);
 
+    /// <summary>Stops a member and starts it again with its current manifest.</summary>
     /// <param name="isDefragmented">Whether to defragment the database while the member is stopped.</param>
     /// <exception cref="EtcdHostException"><c>MemberNotInstalled</c>: the member has no manifest; <c>DefragmentationToolNotFound</c>;
     /// <c>EtcdStopTimeout</c>: etcd did not exit.</exception>
@@ -56,9 +58,11 @@ internal static class MemberRestart
     }
 
     /// <summary>
-    /// Returns the shell command that runs etcdutl on a host to check for etcd v2 data; null if the host cannot run etcdutl.
+    /// Returns the shell command that runs etcdutl on a host; null if the host cannot run etcdutl. The caller uses etcdutl to check a
+    /// member's data directory for data in etcd's legacy v2 store.
     /// </summary>
-    /// <param name="image">An etcd image whose etcdutl supports the check.</param>
+    /// <param name="image">The etcd container image to run etcdutl from. The etcdutl version in this image must support checking the v2
+    /// store.</param>
     public static async Task<string?> FindV2StoreToolAsync(
         HostSession session, EtcdTopology topology, string image, CancellationToken cancellationToken)
     {
@@ -77,7 +81,7 @@ internal static class MemberRestart
         }
         catch (EtcdTimeoutException)
         {
-            // etcdutl did not finish in time, so report that the host cannot run it.
+            // The trial run of etcdutl timed out. Return null, which tells the caller that this host cannot run etcdutl.
             return null;
         }
     }
@@ -88,14 +92,15 @@ internal static class MemberRestart
     /// </summary>
     /// <param name="manifest">The new manifest.</param>
     /// <param name="tool">The shell command that runs etcdutl, as returned by <see cref="FindV2StoreToolAsync"/>.</param>
-    /// <returns>Null if the check found no v2 data. If the check could not be performed, the reason why.</returns>
-    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>, and the errors of <see cref="RunStopScriptAsync"/>.</exception>
+    /// <returns>Null if the check ran and found no v2 data. If the check could not run, a message that explains why.</returns>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the check found v2 data. The errors of <see cref="RunStopScriptAsync"/>
+    /// are also possible.</exception>
     public static async Task<string?> CheckV2StoreAsync(
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)
     {
-        // Stop etcd by moving its manifest to the path where Start-EtcdMember looks for it. If this script is interrupted, Start-EtcdMember
-        // can then start the member again.
+        // Stop etcd by moving its manifest out of the static pod folder. Move the manifest to the path where Start-EtcdMember looks for a
+        // stopped member's manifest. If this script is interrupted, the operator can then start the member with Start-EtcdMember.
         string stop = MoveAsideScript.ArchiveStoppedManifest + MoveAsideScript.Stop(
             permit.Change.Path, permit.Before.Own, topology.DataDirectory, StopTimeout, isForGood: false,
             keptAs: MemberSteps.StoppedManifestPath);
@@ -106,12 +111,13 @@ internal static class MemberRestart
     }
 
     /// <summary>
-    /// Runs a script that stops etcd, as built by <see cref="MoveAsideScript.Stop"/>. If the script fails, throws the error that
-    /// corresponds to its exit code.
+    /// Runs a shell script that stops etcd on a member's host (see <see cref="MoveAsideScript.Stop"/>). If the script fails, its exit code
+    /// determines which exception is thrown.
     /// </summary>
     /// <param name="longer">The time to add to the script's timeout, if the script does other work besides stopping etcd.</param>
     /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time, and its manifest was moved back into the
-    /// manifest folder. Also <c>DefragmentationToolNotFound</c> and <c>EtcdV2StoreInUse</c>.</exception>
+    /// static pod folder. <c>DefragmentationToolNotFound</c>: the host has no tool to defragment the database. <c>EtcdV2StoreInUse</c>: the
+    /// script found etcd v2 data.</exception>
     public static async Task<RemoteOutput> RunStopScriptAsync(
         HostSession session, EtcdTopology topology, EtcdMember member, string what, string stop, CancellationToken cancellationToken,
         TimeSpan longer = default)

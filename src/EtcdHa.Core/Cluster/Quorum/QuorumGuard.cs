@@ -29,8 +29,8 @@ internal sealed class QuorumGuard(
     private ClusterView? _lost;
 
     /// <summary>
-    /// The helper that clears the kubelet's CrashLoopBackOff delay for a member's etcd. Callers use it if they keep waiting for a member
-    /// after <see cref="WaitForRecoveryAsync"/> has returned.
+    /// A helper that clears the kubelet's CrashLoopBackOff delay, so that a member's crashed etcd starts again at once. It is meant for
+    /// callers that wait for a member to start but do not use <see cref="WaitForRecoveryAsync"/>.
     /// </summary>
     public CrashBackOff BackOff { get; } = new(topology, hosts, log, clock);
 
@@ -41,8 +41,8 @@ internal sealed class QuorumGuard(
         => await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
 
     /// <summary>
-    /// Checks on each given member's host that the member's etcd can be started safely. The caller chooses which
-    /// <see cref="NextStartRule"/> check to run. Throws if the check fails on any host. Unreachable hosts are skipped.
+    /// Checks that etcd can be started safely on the host of each given member. The <paramref name="check"/> argument is the safety check
+    /// to run, one of the methods of <see cref="NextStartRule"/>. Throws if the check fails on any host. Unreachable hosts are skipped.
     /// </summary>
     /// <exception cref="EtcdHostException">A check failed; nothing was changed.</exception>
     public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
@@ -57,23 +57,23 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Checks in advance whether a member can be stopped, restarted or removed. Throws if that would endanger the quorum and waiting would
-    /// not help. The caller must still check the quorum again just before it acts.
+    /// Checks in advance whether a member can be stopped, restarted or removed. Throws if the action would endanger the quorum, unless the
+    /// cause is a temporary problem. The caller must check the quorum again just before it performs the action.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
     public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
         => RequirePossibleAsync([disruption], cancellationToken);
 
     /// <summary>
-    /// Checks in advance whether the given members can be restarted or stopped one at a time. Throws if doing so for any member would
-    /// endanger the quorum and waiting would not help.
+    /// Checks, before anything is changed, that the given members can be restarted or stopped one at a time. Throws if restarting or
+    /// stopping one of them would endanger the quorum. Temporary health problems do not cause an error.
     /// </summary>
     public Task RequirePossibleAsync(EtcdQuorumStep step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
 
     /// <summary>
-    /// Locks all reachable hosts, which must be a majority. Any two majorities share a host, so two commands cannot change the cluster at
-    /// the same time. A single unreachable host does not block a command.
+    /// Acquires EtcdHa's lock on every reachable host of the cluster, so that no other EtcdHa command can change the cluster at the same
+    /// time. Locking a majority of the hosts is sufficient, because any two majorities have a host in common.
     /// </summary>
     /// <param name="members">The members that will be changed.</param>
     /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
@@ -85,7 +85,7 @@ internal sealed class QuorumGuard(
         if (locked <= all / 2 && !settings.MayLoseQuorum)
         {
             string names = string.Join(", ", members.Select(m => m.Name));
-            string why = $"only {locked} of {all} hosts are reachable over SSH, so another run could be changing the cluster";
+            string why = $"only {locked} of {all} hosts are reachable over SSH, so a concurrent EtcdHa run cannot be ruled out";
             throw new EtcdClusterException(
                 EtcdError.QuorumAtRisk, names, why, "Make a majority of the hosts reachable.")
             { Subject = topology };
@@ -93,16 +93,17 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Restarts or stops members one at a time: first unhealthy members, then followers, then the leader. After a failure, the remaining
-    /// members are skipped. If the quorum is already lost, all members are changed in parallel instead, because that cannot reduce
-    /// availability and may restore the quorum. If the quorum returns meanwhile, the healthy members are changed one at a time again.
+    /// Restarts or stops members one at a time: first unhealthy members, then followers, then the leader. If one member fails, the
+    /// remaining members are skipped. If the cluster has already lost its quorum, all members are handled in parallel instead. That is safe
+    /// because the cluster is already unavailable, and it may restore the quorum. If the cluster regains its quorum during this call, the
+    /// healthy members are again handled one at a time.
     /// </summary>
-    /// <param name="disrupt">Restarts or stops one member. Its changes reach <see cref="BeginDisruptionAsync"/> through a
-    /// <see cref="QuorumGuardHook"/>.</param>
-    /// <param name="skipped">Called with each skipped member and the member whose failure caused the skip.</param>
-    /// <param name="areCutOff">Whether the members are known to reject all connections. A member that cannot be queried then counts as
+    /// <param name="disrupt">A callback that restarts or stops one member. It must use a <see cref="QuorumGuardHook"/>, which calls
+    /// <see cref="BeginDisruptionAsync"/> to check that the restart or stop is safe.</param>
+    /// <param name="skipped">A callback that receives each skipped member, and the member that failed.</param>
+    /// <param name="areCutOff">Whether the members are known to reject all connections. If true, a member that cannot be queried counts as
     /// unhealthy.</param>
-    /// <param name="step">The kind of disruption.</param>
+    /// <param name="step">What is done to each member, such as a restart or a stop.</param>
     /// <exception cref="EtcdLockException">Another command has locked one of the hosts; nothing was changed.</exception>
     public async Task RollAsync(
         IReadOnlyList<EtcdMember> members, Func<EtcdMember, CancellationToken, Task> disrupt, Action<EtcdMember, Exception> failed,
@@ -155,8 +156,8 @@ internal sealed class QuorumGuard(
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
         }
 
-        // Waits until the quorum allows it, and then restarts or stops one member. The disrupt callback may take several steps, so the
-        // quorum is checked again just before each step that stops the member's etcd.
+        // Restarts or stops one member by calling the disrupt callback, after waiting until the cluster can keep its quorum without that
+        // member. If the callback makes several changes, the quorum is checked again before each change that stops etcd.
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
             await WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
@@ -164,7 +165,10 @@ internal sealed class QuorumGuard(
         }
     }
 
-    /// <summary>Waits until it is safe to stop all the given members at once. The guard does not wait for them to start again.</summary>
+    /// <summary>
+    /// Waits until all the given members can be stopped at the same time without endangering the quorum. Stopping the members is left to
+    /// the caller.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: stopping the members is not safe; nothing was changed.</exception>
     public async Task WaitUntilSafeToStopAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -207,12 +211,15 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Applies a membership change and verifies it in the member list. After a lost response or a temporary refusal, the list is checked
-    /// before the change is sent again. The caller must hold the hosts' locks.
+    /// Sends a membership change to etcd, such as adding or removing a member. Then verifies that etcd's member list shows the change. The
+    /// request is retried if etcd's response is lost or etcd reports a temporary error. It is not retried once the member list shows the
+    /// change. The caller must have locked the hosts.
     /// </summary>
     /// <param name="step">The effect of the change on the quorum.</param>
-    /// <param name="refusal">Called just before the change is sent. Returns an error to abort the change, or null to continue.</param>
-    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; <c>MembershipChangeFailed</c>: etcd refused the change.</exception>
+    /// <param name="refusal">A callback that runs just before the change is sent. It returns an error to abort the change, or null to
+    /// continue.</param>
+    /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>: the change would endanger the quorum. <c>MembershipChangeFailed</c>:
+    /// etcd refused the change.</exception>
     public async Task<ClusterView> ChangeMembersAsync(
         MemberChange change, Disruption step, CancellationToken cancellationToken,
         Func<ClusterView, EtcdClusterException?>? refusal = null)
@@ -261,8 +268,9 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // Remove the stopped member quickly, because it still counts as a voter and so lowers the cluster's fault tolerance. To save time,
-        // use a short health timeout, and do not wait for the cluster to stay healthy for a while first.
+        // The member has been stopped, and must now be removed from the cluster quickly. Until then, it counts as a failed voter, so the
+        // cluster tolerates one failure fewer. To save time, use a short health timeout, and do not wait to see whether the cluster stays
+        // healthy.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -271,7 +279,7 @@ internal sealed class QuorumGuard(
         }
         catch (EtcdHaException)
         {
-            log.Warning($"{member} was stopped, but its removal was not confirmed. Starting it again.");
+            log.Warning($"{member} was stopped, but its removal from the cluster was not confirmed. Starting the member again.");
             try
             {
                 await MemberStop.StartAsync(this, await hosts.OpenAsync(member, cancellationToken), member, cancellationToken);
@@ -315,8 +323,9 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Before replacing the CA certificate file on a host, run a health check on the member with the staging folder's CA. If the check
-        // passes, the running etcd already uses that CA, so replacing the file is safe. If the check fails, refuse the replacement.
+        // Refuse to replace the CA certificate on a host while its running etcd may still need the old CA. A health check shows which CA
+        // etcd uses, because the check trusts only the new CA from the staging folder. If the check passes, etcd already uses the new CA,
+        // and replacing the certificate is safe.
         if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
@@ -347,8 +356,8 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // Choose the image whose etcdutl will check the member for data from the etcd v2 API. Only etcd 3.5 has this check. Use the image
-        // in the new manifest if it contains etcd 3.5, and otherwise the image in the old manifest.
+        // Before an upgrade to etcd 3.6, the member must be checked for data from the etcd v2 API. The check needs the etcdutl tool from an
+        // etcd 3.5 image. If the new manifest has an etcd 3.5 image, use that image. If not, use the image of the old manifest.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -357,8 +366,8 @@ internal sealed class QuorumGuard(
             return;
         }
 
-        // Verify that the member could safely start again with its old manifest. The check for etcd v2 data stops the member, and must
-        // restart it with the old manifest if such data is found.
+        // The member is about to be stopped and checked for data from the etcd v2 API. If it has such data, it must start again with its
+        // old manifest. So verify, before stopping the member, that starting with the old manifest would be safe.
         EtcdMember member = permit.Member;
         if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
         {
@@ -377,12 +386,12 @@ internal sealed class QuorumGuard(
                 await WaitUntilSafeAsync(new Disruption(EtcdQuorumStep.Restart, member), cancellationToken);
             }
 
-            string? checkFailure = tool is null ? $"the host cannot run etcdutl check v2store from {image}"
+            string? checkFailure = tool is null ? $"the host cannot run 'etcdutl check v2store' from the image {image}"
                 : await MemberRestart.CheckV2StoreAsync(session, topology, permit, manifest, tool, cancellationToken);
             if (checkFailure is not null)
             {
                 log.Warning($"{member}: could not check whether etcd 3.6 can start with this member's data: {checkFailure}. "
-                    + "If etcd v2 clients ever wrote to this cluster, run etcdutl check v2store on a copy of the data first.");
+                    + "If etcd v2 clients ever wrote to this cluster, run 'etcdutl check v2store' on a copy of the data first.");
             }
         }
         catch (EtcdHostException e) when (e.Id == EtcdError.EtcdV2StoreInUse)
@@ -393,8 +402,9 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Waits until a disrupted member has recovered: a new etcd process runs if the manifest changed, and every member that was healthy
-    /// before is healthy again. If the member does not recover, its old manifest is restored, provided that this is safe for the quorum.
+    /// Waits until the cluster has recovered from the restart of a member. Every member that was healthy before the restart must be healthy
+    /// again. If the member's manifest changed, a new etcd process must also be running. If the member does not recover, its old manifest
+    /// is restored, unless restoring it would endanger the quorum.
     /// </summary>
     /// <exception cref="EtcdTimeoutException"><c>MemberRestartTimeout</c>, <c>ManifestRolledBack</c>.</exception>
     /// <exception cref="EtcdClusterException"><c>MemberListChanged</c>.</exception>
@@ -402,14 +412,14 @@ internal sealed class QuorumGuard(
     {
         log.Verbose($"{permit.Member}: waiting for etcd to become healthy");
 
-        // Discard the results of earlier health checks. After the restart, the cluster must stay healthy for the configured time
-        // (StabilityPeriod), and healthy time from before the restart must not count.
+        // Discard the results of the health checks from before the member's restart. The cluster must now stay healthy for a configured
+        // time (StabilityPeriod), and only the time after the restart may count.
         _observer.Reset();
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // Clear the kubelet's CrashLoopBackOff delay now, so that etcd starts at once. AwaitRestartAsync also clears the delay, but
-            // that call may be skipped if the cluster has no quorum.
+            // The member's etcd was not running, so it may be in CrashLoopBackOff. Clear the kubelet's back-off delay now, so that etcd
+            // starts at once. AwaitRestartAsync also clears the delay, but that method may be skipped if the cluster has no quorum.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -497,7 +507,7 @@ internal sealed class QuorumGuard(
                 if (poll.IsExpired)
                 {
                     throw new EtcdClusterException(
-                        EtcdError.LeaderTransferFailed, leader.Name, "the member became leader again after every transfer")
+                        EtcdError.LeaderTransferFailed, leader.Name, "the member became leader again after every leadership transfer")
                     { Subject = leader };
                 }
 
@@ -574,12 +584,12 @@ internal sealed class QuorumGuard(
 
     private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.PollInterval);
 
-    // Returns the pause before the cluster is polled again. Early in a wait, the pause is a quarter of the poll interval, because most
-    // waits end quickly.
+    // Returns how long to pause before polling the cluster again. At first, the pause is only a quarter of the poll interval, because the
+    // awaited condition is usually met quickly. After four poll intervals, the pause is one full poll interval.
     private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
-    // Returns how long to pause before the next health check. The cluster must stay healthy for a configured time (StabilityPeriod). If
-    // less than one poll interval of that time remains, the pause lasts only for the remainder.
+    // Returns how long to pause before the next health check. The caller is waiting until the cluster has been healthy for the duration of
+    // StabilityPeriod. If less than one poll interval of that duration remains, the pause is only the remaining time.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
@@ -605,9 +615,9 @@ internal sealed class QuorumGuard(
         bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
-    // Checks whether the cluster has regained its quorum and may need this member to keep it. If so, the member must not be restarted.
-    // After a quorum loss, this method runs for all members in parallel, so each call uses its own ClusterObserver instead of the shared
-    // one.
+    // Used while all members of a cluster without quorum are restarted in parallel. Returns true if the cluster has regained its quorum and
+    // this member may be part of that quorum. Restarting the member could then break the quorum again. Each call creates its own
+    // ClusterObserver, because the calls run in parallel.
     private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         ClusterView now = await new ClusterObserver(topology, health, hosts, clock).ObserveAsync([], cancellationToken);
@@ -701,8 +711,8 @@ internal sealed class QuorumGuard(
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
     }
 
-    // Checks whether the member's old manifest can be restored. Restoring it restarts the member, which is unsafe while another member is
-    // unhealthy. Restoring it is impossible if the old manifest has an older etcd minor version than the cluster now runs.
+    // Checks whether the member can be rolled back to its old manifest. A rollback restarts the member, so it is unsafe while another
+    // member is unhealthy. A rollback is impossible if the cluster already runs a newer etcd minor version than the old manifest specifies.
     private async Task<bool> CanRollBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = permit.Member;
@@ -713,15 +723,16 @@ internal sealed class QuorumGuard(
 
         var restart = new Disruption(EtcdQuorumStep.Restart, member);
 
-        // Repeat the safety check for a while, because a leader election can make the cluster look unhealthy for a moment.
+        // Check repeatedly whether the member can be restarted with its old manifest. One check is not enough, because a leader election
+        // can make the cluster look unhealthy for a moment.
         Poll poll = StartPoll(settings.StabilityPeriod);
         do
         {
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
             {
-                // The etcd process from before the manifest change is still running. Restoring the old manifest therefore restarts nothing
-                // and is safe.
+                // The rollback to the old manifest is safe: the etcd process that was started with the old manifest is still running, so
+                // the rollback restarts nothing.
                 return true;
             }
 

@@ -4,17 +4,17 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Signals that a change would disrupt a running etcd while members are being changed in parallel. The change is retried later, one member
-/// at a time.
+/// Thrown when a change would stop or restart a running etcd while several members are being changed in parallel. EtcdHa retries such
+/// changes later, one member at a time.
 /// </summary>
 internal sealed class DisruptionDeferredException : Exception;
 
 /// <summary>
-/// Asks the quorum guard for permission before each change that stops or restarts etcd, and then waits for etcd to recover before the
-/// change counts as done. Changes that do not affect a running etcd are applied immediately.
+/// Asks the quorum guard for permission before each change that stops or restarts etcd. After the change, waits for etcd to recover.
+/// Changes that do not affect a running etcd are applied immediately.
 /// </summary>
-/// <param name="quorumGuard">The quorum guard, or null while members are being changed in parallel. If null, a change that would stop or
-/// restart etcd throws <see cref="DisruptionDeferredException"/>.</param>
+/// <param name="quorumGuard">The quorum guard. Pass null while several members are being changed in parallel. Without a quorum guard, this
+/// class throws <see cref="DisruptionDeferredException"/> instead of allowing a change that would stop or restart etcd.</param>
 /// <param name="inner">An optional hook that is called after the quorum guard allows a change, and again after etcd has recovered.</param>
 internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession session, MemberTarget target, IChangeHook? inner = null)
     : IChangeHook
@@ -30,8 +30,8 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Saves the state of etcd that the first inspection of the host found. If that inspection found an etcd process, manifest or data, the
-    // host is inspected again just before any change that stops or restarts etcd.
+    // Stores the state of etcd that the first inspection of the host found. If that state includes an etcd process, manifest or data,
+    // StartingAsync inspects the host again just before any change that stops or restarts etcd.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)
@@ -85,8 +85,9 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
         }
     }
 
-    // Checks whether a change to a host can stop or restart a running etcd. A change to the manifest counts only if its content changes,
-    // because the kubelet ignores the file's owner and mode. Writing a CA file counts only if it replaces a different CA.
+    // Checks whether a change to a host can stop or restart a running etcd. A change to the etcd manifest restarts etcd only if the file's
+    // content changes, because the kubelet ignores the file's owner and mode. For a CA file, this method returns true only if the change
+    // replaces an existing CA with a different one.
     private static bool Disrupts(StepChange change) => change.Step.Effect switch
     {
         StepEffect.None => false,

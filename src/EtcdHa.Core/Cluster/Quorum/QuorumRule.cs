@@ -19,8 +19,8 @@ internal static class QuorumRule
     public static readonly TimeSpan StabilityPeriod = TimeSpan.FromSeconds(5);
 
     private const string UnreachableRemedy =
-        "Make the members reachable on their client port or over SSH, or pass the cluster's staging folder "
-        + "with -StagingPath. Then run the command again. The quorum may depend on a member that cannot be queried.";
+        "The quorum may depend on a member that cannot be queried. Make the members reachable on their client port or over SSH, "
+        + "or pass the cluster's staging folder with -StagingPath. Then run the command again.";
 
     /// <summary>Decides whether it is safe to stop, restart, add or remove the given members.</summary>
     /// <param name="stabilityPeriod">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
@@ -45,8 +45,8 @@ internal static class QuorumRule
     }
 
     /// <summary>
-    /// Checks whether a member can be stopped before its removal: the other members keep the quorum, the kubelet can stop the member, and
-    /// the member could be started again.
+    /// Checks whether a member can safely be stopped before it is removed from the cluster. Three conditions must hold: the other members
+    /// keep the quorum, the kubelet is able to stop the member, and the member could be started again.
     /// </summary>
     public static bool CanStopBeforeRemoval(EtcdMember member, ClusterView view)
         => view.Hosts.GetValueOrDefault(member.Name) is { Manifest: not null, DataIds: { } data } host
@@ -63,7 +63,8 @@ internal static class QuorumRule
             [.. cluster.Members.Where(m => !ClusterView.IsHealthy(m) && (!m.IsLearner || disruption.Step == EtcdQuorumStep.Promote))];
         string why = string.Join("; ", missing.Select(m => $"{m.Name}: {m.Reason}"));
         string recoverRemedy = $"Bring up {string.Join(", ", missing.Select(m => m.Name))} first"
-            + (disruption.Step == EtcdQuorumStep.Add ? ", or remove it (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
+            + (disruption.Step == EtcdQuorumStep.Add
+                ? ", or remove the member (Remove-EtcdMember) or replace it (Repair-EtcdMember)." : ".");
         bool isTooFew = numbers.Remaining < numbers.Quorum;
         return disruption.Step == EtcdQuorumStep.Defragment && cluster.HasQuorum != true
                 ? Wait(TooFewHealthyMembers, $"{numbers}: {why}", recoverRemedy)
@@ -78,8 +79,9 @@ internal static class QuorumRule
                 ? Allow(NonVotingMember, $"{disruption.Names} is not a voter")
             : view.IsCorrupt && !IsRemovalOfCorruptMember(disruption, view) && !IsStart(disruption, view)
                 ? Deny(DataCorrupt, "the data of a member is corrupt (alarm CORRUPT)",
-                    "Run Compare-EtcdData to find the corrupt member, and Repair-EtcdMember to replace its data. Taking down a good member "
-                    + "could leave the corrupt member in charge. If all members have the same data, run Clear-EtcdAlarm.")
+                    "Run Compare-EtcdData to find the corrupt member, and Repair-EtcdMember to replace its data. If an intact member "
+                    + "is stopped, the corrupt member could become the leader. "
+                    + "If all members have the same data, run Clear-EtcdAlarm.")
             : isTooFew && missing.Length == 0
                 ? Deny(
                     TooFewHealthyMembers, $"{numbers}",
@@ -114,8 +116,9 @@ internal static class QuorumRule
     private static Evaluation Deny(EtcdQuorumReason reason, string text, string remedy)
         => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
 
-    // Checks whether each affected host is able to stop or restart its member. The kubelet must be running, because it stops and starts the
-    // etcd pod. The host must not run several etcd processes, because it would be unclear which one a manifest change stops.
+    // Checks whether the members can be stopped or restarted on their hosts. The kubelet must be running on each host, because the kubelet
+    // stops and starts the etcd pod. Each host must also run at most one etcd process. With several processes, EtcdHa cannot tell which
+    // process a manifest change would stop.
     private static Evaluation? OfHosts(Disruption disruption, ClusterView view) => disruption.Members
         .Where(m => disruption.MakesUnavailable && view.Hosts.ContainsKey(m.Name))
         .Select(m => (m.Name, Host: view.Hosts[m.Name]))
@@ -138,8 +141,9 @@ internal static class QuorumRule
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
         return disruption.Step switch
         {
-            // Adding a voter increases the quorum size at once, but the new voter counts as healthy only after it has started. A
-            // single-member cluster is exempt from this rule, because etcd always allows adding a second member.
+            // When a voter is added, count it in the cluster size but not among the healthy members. etcd includes a new voter in the
+            // quorum size immediately, even before that voter has started. For a single-member cluster, leave the cluster size at 1,
+            // because etcd always allows adding a second member.
             EtcdQuorumStep.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
             EtcdQuorumStep.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 

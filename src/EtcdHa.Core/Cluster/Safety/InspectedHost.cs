@@ -9,8 +9,9 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>The state of a member's host, as input for the safety checks that run before a change.</summary>
-/// <param name="Certificates">The CA certificate and the leaf certificates, keyed by kubeadm's file name without extension.</param>
+/// <summary>The state of a member's host. The safety checks use this state to decide whether a command may change the cluster.</summary>
+/// <param name="Certificates">The CA certificate and the leaf certificates on the host, by file name without extension, such as
+/// <c>etcd/server</c>.</param>
 /// <param name="Operations">The unfinished operations that are recorded on the host, each with the command that finishes it.</param>
 internal sealed partial record InspectedHost(
     EtcdMember Member, string HostName, HostEtcd Etcd, IReadOnlyDictionary<string, PlacedCertificate> Certificates, RestoreRecord? Restore,
@@ -22,9 +23,9 @@ internal sealed partial record InspectedHost(
     public string? KubeadmConfig { get; init; }
 
     /// <summary>
-    /// The members that this host's initial-cluster setting lists. The setting is read from the host's kubeadmcfg.yaml, which EtcdHa keeps
-    /// up to date. If that file is missing, the setting is read from the etcd manifest, which lists only the members that existed when this
-    /// host's member first started.
+    /// The members that are listed in etcd's initial-cluster setting on this host. The setting is read from the host's kubeadmcfg.yaml,
+    /// because EtcdHa keeps that file up to date. If that file is missing, the setting is read from the etcd manifest. The manifest can be
+    /// outdated: it lists only the members that existed when etcd first started on this host.
     /// </summary>
     public IEnumerable<(string Name, string PeerUrl)> KnownMembers
         => InitialClusterEntry().Matches(KubeadmConfig ?? Etcd.Settings?["initial-cluster"] ?? "")

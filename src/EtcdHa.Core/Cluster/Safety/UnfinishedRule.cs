@@ -14,7 +14,8 @@ namespace EtcdHa.Core.Cluster.Safety;
 internal static class UnfinishedRule
 {
     /// <summary>
-    /// Checks whether a restore from a snapshot is unfinished, and the cluster cannot reach a quorum without finishing it.
+    /// Checks whether the cluster has an unfinished restore from a snapshot. Returns true only if the cluster cannot reach a quorum until
+    /// that restore is finished.
     /// </summary>
     public static bool IsRestoring(ClusterFacts facts)
     {
@@ -25,8 +26,8 @@ internal static class UnfinishedRule
             return false;
         }
 
-        // Treat an interrupted restore as no longer in progress if the old cluster can be started again. The old cluster can be started if
-        // a quorum of hosts still has the data from before the restore, for example because lost hosts have come back.
+        // An interrupted restore no longer counts as in progress if a quorum of hosts still has the etcd data from before the restore. The
+        // original cluster can then be started again. This can happen when hosts that were considered lost come back.
         string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
         return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
             .Any(group => group.Count() >= facts.Quorum);
@@ -62,22 +63,23 @@ internal static class UnfinishedRule
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
         // -AbandonUnfinished allows a new CA rotation while an earlier rotation is unfinished. This switch is the only way to recover if
-        // the earlier rotation's staging folder is lost. EtcdHa never abandons a rotation automatically, for two reasons: the path of the
-        // staging folder may merely have been mistyped, and an abandoned rotation can be neither finished nor undone.
+        // the earlier rotation's staging folder is lost. EtcdHa never abandons a rotation automatically, because an abandoned rotation can
+        // be neither finished nor undone. Also, a staging folder may only seem lost because the operator mistyped its path.
         if (request.MayAbandonRotation)
         {
             return null;
         }
 
-        // During an unfinished CA rotation, most commands are allowed if they use the staging folder in which the rotation was started.
-        // This is safe because the rotation keeps the certificates in that folder in step with the hosts.
+        // During an unfinished CA rotation, allow most commands if they use the same staging folder as the rotation. The rotation keeps the
+        // certificates in that folder consistent with the certificates on the hosts, so using that folder is safe.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
                 && facts.Members.Any(h => Pem.Certificates(h.Ca?.Pem ?? "").Count > 1);
         string finish = Recorded(facts, OperationKind.CaRotation) ?? "Update-EtcdCertificateAuthority";
         string undo = "Update-EtcdCertificateAuthority -Undo" + (facts.Staged.IsRotatingCa ? ""
-            : ". If that staging folder is lost, run Update-EtcdCertificateAuthority -AbandonUnfinished with an empty staging folder");
+            : ". If the staging folder of the CA rotation is lost, run Update-EtcdCertificateAuthority -AbandonUnfinished "
+                + "with an empty staging folder");
         return isRefused ? Unfinished(facts, "CA rotation", finish, undo) : null;
     }
 
@@ -107,9 +109,8 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfMemberChange(ClusterFacts facts, ClusterOperation operation)
     {
-        // Allow adding, removing and repairing a member, and restoring the cluster, even after an interrupted membership change. The
-        // operator needs these operations to finish or undo the interrupted change. Each operation makes its own check for an unfinished
-        // change of another member.
+        // An interrupted membership change does not block the four operations below, because the operator needs them to finish or undo the
+        // change. Each of these operations checks for itself whether the interrupted change was for the member that the operation targets.
         if (operation is AddMember or RemoveMember or RepairMember or Restore)
         {
             return null;

@@ -7,9 +7,9 @@ namespace EtcdHa.Core.Documents.Kubeadm;
 internal sealed record KubeadmConfigText(string Source, string Text);
 
 /// <summary>
-/// Builds a topology from the kubeadm configuration files of a cluster's members. The member list comes from <c>initial-cluster</c>. A
-/// member without a file is assumed to use the same ports as the others. Settings that a topology cannot express are rejected, never
-/// dropped.
+/// Builds a topology from the kubeadm configuration files of a cluster's members. The member list comes from etcd's <c>initial-cluster</c>
+/// argument in those files. If no file is given for a member, that member is assumed to use the same ports as the other members. A setting
+/// that a topology cannot express causes an error instead of being silently ignored.
 /// </summary>
 internal static partial class KubeadmConfigImport
 {
@@ -35,8 +35,8 @@ internal static partial class KubeadmConfigImport
     }
 
     /// <summary>
-    /// Combines the members' kubeadm configurations into one topology. The caller must check whether the manifests generated from that
-    /// topology differ from the members' existing manifests.
+    /// Combines the members' kubeadm configurations into one topology. This method does not check that the topology reproduces the members'
+    /// existing static pod manifests. The caller must check that.
     /// </summary>
     /// <exception cref="EtcdTopologyException">The same errors as <see cref="Read"/>, except those for malformed files.</exception>
     public static ValidatedTopology Join(IReadOnlyList<KubeadmConfigFile> files)
@@ -70,13 +70,15 @@ internal static partial class KubeadmConfigImport
         };
     }
 
-    // Returns the file's Kubernetes version without a vendor suffix, such as the suffixes in v1.27.6+vmware.1 and v1.28.4-eks-8cb36c9.
+    // Returns the Kubernetes version from a kubeadm configuration file, with any vendor suffix removed. For example, v1.27.6+vmware.1
+    // becomes v1.27.6, and v1.28.4-eks-8cb36c9 becomes v1.28.4.
     private static string? Release(KubeadmConfigFile file, List<string> warnings)
     {
         string? version = file.Config.KubernetesVersion;
         if (VendorVersion().Match(version ?? "") is not { Success: true } match)
         {
-            // kubeadm also accepts labels such as stable or latest-1. Ignore them, because their meaning changes over time.
+            // Besides version numbers, kubeadm accepts labels such as "stable" or "latest-1" as the Kubernetes version. Return null for
+            // such a label, because the version that it stands for changes over time.
             return KubernetesVersion.TryParse(version, out _) ? version : null;
         }
 
@@ -84,8 +86,8 @@ internal static partial class KubeadmConfigImport
         return match.Groups[1].Value;
     }
 
-    // Returns the kubeadm API version of the imported file. Returns null, with a warning, if the caller specified a Kubernetes version
-    // whose kubeadm does not support that API version.
+    // Returns the API version (such as v1beta4) of the imported kubeadm configuration file. The caller may have specified a Kubernetes
+    // version whose kubeadm does not support that API version. In that case, this method adds a warning and returns null.
     private static string? ApiVersion(KubeadmConfigFile file, string version, bool isGiven, List<string> warnings)
     {
         string api = file.Config.ApiVersion;
@@ -95,7 +97,8 @@ internal static partial class KubeadmConfigImport
             return api;
         }
 
-        warnings.Add($"{file.Source}: kubeadm {release} does not support {api}. The topology uses {release.ApiVersions[^1]} instead.");
+        warnings.Add($"{file.Source}: kubeadm {release} does not support the API version {api}. "
+            + $"The topology uses the API version {release.ApiVersions[^1]} instead.");
         return null;
     }
 
@@ -151,8 +154,8 @@ internal static partial class KubeadmConfigImport
         return [.. list(members[0]).Where(item => all.All(l => l[name(item)].SequenceEqual(all[0][name(item)])))];
     }
 
-    // Returns the items that all the given lists end with. This finds the SANs that all members share, because those come last in each
-    // member's list.
+    // Returns the longest sequence of items with which all the given lists end. The caller uses this to find the certificate SANs that all
+    // members share, because shared SANs come last in each member's list of SANs.
     private static string[] CommonSuffix(IEnumerable<IReadOnlyList<string>> lists)
     {
         IReadOnlyList<string>[] all = [.. lists];
@@ -178,9 +181,9 @@ internal static partial class KubeadmConfigImport
         foreach (KubeadmConfigFile file in files.Where(f => f.Config.NodeName is null || f.Config.AdvertiseAddress is null))
         {
             warnings.Add(
-                $"{file.Source}: InitConfiguration lacks the node name or the advertise address. kubeadm would put the name or address "
-                + "of the machine that it runs on into the certificates (kubernetes/website#31287). "
-                + "The topology uses the member's name and address from initial-cluster instead.");
+                $"{file.Source}: InitConfiguration lacks the node name or the advertise address, so the topology takes the member's name "
+                + "and address from initial-cluster. With this file, kubeadm itself would issue certificates for the name or address "
+                + "of whichever machine runs kubeadm (kubernetes/website#31287).");
         }
 
         string[] missing = [.. topology.Members.Select(m => m.Name).Except(members.Select(m => m.Name))];

@@ -40,7 +40,7 @@ internal sealed class KubeadmMember
         string? advertised = file.Config.AdvertiseAddress is string text ? IpLiteral.Canonical(text) : null;
         if (Url.IsAddress && advertised is not null && advertised != Url.Host)
         {
-            throw Unrepresentable("advertiseAddress", advertised, Url.Host + ", the host of its peer URL in initial-cluster");
+            throw Unrepresentable("advertiseAddress", advertised, Url.Host + " (the host in the member's peer URL in initial-cluster)");
         }
 
         Address = Url.IsAddress ? Url.Host
@@ -75,8 +75,8 @@ internal sealed class KubeadmMember
         : throw Unrepresentable("advertise-client-urls", urls, $"one https URL of {Url.Host}");
 
     /// <summary>
-    /// The port on which etcd serves metrics on the loopback address. Null if the kubeadm configuration file sets
-    /// <c>listen-metrics-urls</c> to anything but such a loopback URL.
+    /// The port on which etcd serves metrics on the loopback address. Null if the kubeadm configuration file has a custom
+    /// <c>listen-metrics-urls</c> value that cannot be expressed as just a loopback port.
     /// </summary>
     public int? Metrics { get; }
 
@@ -126,8 +126,8 @@ internal sealed class KubeadmMember
         }
     }
 
-    // Compares the value of an etcd argument in a kubeadm configuration file with the value that EtcdHa generates. Returns a warning if the
-    // difference is known to be harmless; otherwise returns null. Harmless differences are common in clusters that were built or expanded
+    // Returns a warning if an etcd argument in a kubeadm configuration file differs harmlessly from the value that EtcdHa generates.
+    // Returns null if the difference is not known to be harmless. Harmless differences are common in clusters that were built or expanded
     // manually.
     private static string? HarmlessDifferenceWarning(string name, string[] values, string expected) => name switch
     {

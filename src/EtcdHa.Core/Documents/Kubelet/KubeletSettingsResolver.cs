@@ -6,12 +6,15 @@ namespace EtcdHa.Core.Documents.Kubelet;
 /// </summary>
 internal static class KubeletSettingsResolver
 {
-    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If null or unparsable, the topology's Kubernetes version is
-    /// used.</param>
-    /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c>, <c>KubeletFieldUnsupported</c>: this kubelet does not support the
-    /// requested configuration format. Also <c>KubeletSettingUnsupported</c>, <c>ContainerRuntimeAmbiguous</c>,
-    /// <c>ContainerRuntimeEndpointInvalid</c>, <c>ContainerdCriDisabled</c>, <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and
-    /// <c>CgroupDriverMismatch</c>.</exception>
+    /// <summary>
+    /// Determines the kubelet settings for a host from the requested options, the kubelet's version and the host's container runtimes.
+    /// </summary>
+    /// <param name="kubeletVersion">The output of <c>kubelet --version</c>. If the output is null or cannot be parsed, the topology's
+    /// Kubernetes version is used.</param>
+    /// <exception cref="EtcdHostException"><c>KubeletFlagRemoved</c> or <c>KubeletFieldUnsupported</c>: the host's kubelet does not support
+    /// the requested configuration format. The other possible error IDs are <c>KubeletSettingUnsupported</c>,
+    /// <c>ContainerRuntimeAmbiguous</c>, <c>ContainerRuntimeEndpointInvalid</c>, <c>ContainerdCriDisabled</c>,
+    /// <c>ContainerdCriNotLoaded</c>, <c>DockershimRemoved</c> and <c>CgroupDriverMismatch</c>.</exception>
     public static KubeletSettings Decide(
         string host, KubeletOptions options, string? kubeletVersion, string topologyVersion, IReadOnlyList<ObservedRuntime> found)
     {
@@ -42,8 +45,8 @@ internal static class KubeletSettingsResolver
             : runtime?.CgroupDriver ?? pageDriver;
         if (options.CgroupDriver is null && runtime is { CgroupDriver: null })
         {
-            warnings.Add($"the cgroup driver of {runtime} could not be determined. Check {runtime.DriverSetting}, "
-                + $"and set kubelet.cgroupDriver in the topology if the driver is not {pageDriver}.");
+            warnings.Add($"the cgroup driver of {runtime} could not be determined. Look up the driver in {runtime.DriverSetting}. "
+                + $"If the driver is not {pageDriver}, set kubelet.cgroupDriver in the topology.");
         }
 
         return new KubeletSettings(generation, release, driver, EndpointOf(options, generation, runtime))
@@ -54,8 +57,8 @@ internal static class KubeletSettingsResolver
     }
 
     /// <summary>Selects the container runtime for the kubelet.</summary>
-    /// <param name="endpoint">The configured endpoint, or null to detect the runtime.</param>
-    /// <exception cref="EtcdHostException"><c>ContainerRuntime…</c>, <c>DockershimRemoved</c>.</exception>
+    /// <param name="endpoint">The configured CRI socket of the container runtime, or null to detect the runtime on the host.</param>
+    /// <exception cref="EtcdHostException"><c>DockershimRemoved</c>, or an error whose ID starts with <c>ContainerRuntime</c>.</exception>
     public static ObservedRuntime? RuntimeFor(
         string host, string? endpoint, KubeletRelease? release, IReadOnlyList<ObservedRuntime> found, ICollection<string> warnings)
     {
@@ -86,9 +89,9 @@ internal static class KubeletSettingsResolver
         };
     }
 
-    // Returns the host's container runtimes that the kubelet could use. Up to Kubernetes 1.23, a host with Docker has two special rules.
-    // First, containerd is omitted, as in kubeadm, because it belongs to Docker. Second, cri-dockerd replaces Docker in the result if
-    // cri-dockerd is installed.
+    // Returns the host's container runtimes that the kubelet could use. Two special rules apply if the host has Docker and the kubelet
+    // version is 1.23 or older. First, containerd is not returned, because Docker installs containerd for its own use. kubeadm has the same
+    // rule. Second, if cri-dockerd is installed, cri-dockerd is returned instead of Docker.
     private static ObservedRuntime[] Candidates(KubeletRelease? release, IReadOnlyList<ObservedRuntime> found)
     {
         bool hasDockershim = release < KubeletRelease.WithoutDockershim;

@@ -9,8 +9,9 @@ namespace EtcdHa.Core.Documents.Pki;
 /// It also reuses an existing CA file without checking that the file holds a CA certificate.
 /// </summary>
 /// <remarks>
-/// Most checks mirror what etcd enforces through Go's crypto/x509 package (Go 1.24), and their comments name the Go function. A CA's path
-/// length constraint is not checked, because it limits only intermediate CAs, and the etcd CA signs leaf certificates directly.
+/// Most checks in this class mirror a check that etcd performs through Go's crypto/x509 package (Go 1.24). The comment on each such check
+/// names the corresponding Go function. A CA's path length constraint is not checked. That constraint limits only intermediate CAs, and the
+/// etcd CA signs leaf certificates directly.
 /// </remarks>
 internal static class CertificateChecks
 {
@@ -44,8 +45,8 @@ internal static class CertificateChecks
             WhyNotSignedBy(certificate, caPem),
             // Check that the private key matches the certificate, because etcd rejects a mismatch (X509KeyPair in Go's crypto/tls).
             WrongKey(certificate, key),
-            // Check the certificate's key algorithm. EtcdHa is stricter than etcd here: etcd rejects only keys on unsupported elliptic
-            // curves (parsePublicKey in Go's crypto/x509).
+            // Check the certificate's key algorithm. This check is stricter than etcd, which rejects a key algorithm only if the key uses
+            // an unsupported elliptic curve (parsePublicKey in Go's crypto/x509).
             WrongAlgorithm(certificate, expected),
             // Check for unknown critical extensions, because etcd rejects a certificate that has one (processExtensions and isValid in Go's
             // crypto/x509).
@@ -68,9 +69,9 @@ internal static class CertificateChecks
             ? ProfileComparison.Differences(certificate.Extensions, profile, isStrict: true) : [];
 
     /// <summary>
-    /// Returns a description of each problem with a certificate signing request. The list is empty if the request is valid. The subject,
-    /// SANs and key usages must be exactly the expected ones, because a CA would sign the request even if they were wrong.
-    /// <see cref="CheckLeaf"/>, in contrast, tolerates extra entries in a signed certificate.
+    /// Returns a description of each problem with a certificate signing request. The list is empty if the request is valid. The request's
+    /// subject, SANs and key usages must match <paramref name="profile"/> exactly, because a CA would also sign a request with wrong
+    /// values. For a certificate that is already signed, <see cref="CheckLeaf"/> is less strict and tolerates additional values.
     /// </summary>
     public static IReadOnlyList<string> CheckRequest(string requestPem, CertificateKey key, CertificateProfile profile)
     {
@@ -83,7 +84,7 @@ internal static class CertificateChecks
         byte[] subject = DistinguishedName.Of(profile);
         string?[] findings =
         [
-            request.BelongsTo(key.PublicKeyInfo) ? null : "the request was created with a different key",
+            request.BelongsTo(key.PublicKeyInfo) ? null : "the certificate request was created with a different private key",
             request.SubjectName.AsSpan().SequenceEqual(subject) ? null
                 : $"subject is '{request.Subject}', not '{new X500DistinguishedName(subject).Name}'",
             .. ProfileComparison.Differences(request.Extensions, profile, isStrict: true),
@@ -133,7 +134,7 @@ internal static class CertificateChecks
             key is null ? null
                 : key.Problem is { } unreadable ? new(EtcdError.CertificateKeyUnreadable, unreadable)
                 : certificate.HasUnsupportedKey || certificate.BelongsTo(key.PublicKeyInfo) ? null
-                : new(EtcdError.CertificateKeyMismatch, "the key belongs to another certificate"),
+                : new(EtcdError.CertificateKeyMismatch, "the private key does not match the certificate"),
             // Check the validity period, because etcd rejects a CA that has expired or is not yet valid (isValid in Go's crypto/x509).
             ValidityProblem(certificate, now) is { } time
                 ? new(now > certificate.NotAfter ? EtcdError.CertificateExpired : EtcdError.CertificateNotYetValid, time)
@@ -143,12 +144,12 @@ internal static class CertificateChecks
     }
 
     /// <summary>
-    /// Returns warnings to show before a valid CA issues leaf certificates. kubeadm issues certificates that outlive their CA, with at most
-    /// a warning. Those certificates stop working when the CA expires.
+    /// Returns a warning if newly issued leaf certificates would expire later than their CA. Such certificates stop working when the CA
+    /// expires. kubeadm does not refuse to issue them; at most, it prints a warning.
     /// </summary>
     public static IReadOnlyList<string> CaWarnings(EtcdCertificate ca, TimeSpan leafValidity, DateTimeOffset now)
         => now + leafValidity > ca.NotAfter
-            ? [$"The CA {ca.Path} expires on {Time(ca.NotAfter)}, before the certificates that it signs now, which expire on "
+            ? [$"The CA {ca.Path} expires on {Time(ca.NotAfter)}, but certificates that it signs now are valid until "
                 + $"{Time(now + leafValidity)}. The certificates stop working when the CA expires."]
             : [];
 
@@ -216,7 +217,7 @@ internal static class CertificateChecks
     private static string? WrongKey(CertificateDocument certificate, CertificateKey? key)
         => key is null ? "the key is missing"
             : key.Problem ?? (key == CertificateKey.NotInspected || certificate.BelongsTo(key.PublicKeyInfo) ? null
-                : "the key belongs to another certificate");
+                : "the private key does not match the certificate");
 
     private static string? WrongAlgorithm(CertificateDocument certificate, EtcdKeyAlgorithm? expected)
         => expected is { } desired

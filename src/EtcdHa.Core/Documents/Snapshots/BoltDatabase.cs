@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal sealed class BoltDatabase
 {
-    // The maximum size in bytes of a bbolt page that this reader accepts. The limit leaves room for four entries of 10 MiB: bbolt may put
-    // four entries of any size on one page, and 10 MiB is the largest request size that etcd recommends.
+    // The maximum size in bytes of a bbolt page that this reader accepts. bbolt may put four key-value pairs on one page, regardless of
+    // their size. etcd recommends at most 10 MiB per request, so this maximum leaves room for four pairs of 10 MiB each.
     private const int MaxPageLength = 48 << 20;
 
     // The maximum size in bytes of a branch page (an inner node of bbolt's B+ tree) that this reader accepts. A valid branch page is small,
@@ -20,7 +20,7 @@ internal sealed class BoltDatabase
     private const int MaxBranchLength = 1 << 20;
     private const int MaxTreeDepth = 32;
 
-    // etcd uses ten buckets, so a database that exceeds this limit is not an etcd database.
+    // The maximum number of buckets that this reader accepts. etcd uses only ten, so a database above this limit is not from etcd.
     private const int MaxBuckets = 100;
 
     private readonly Stream _stream;
@@ -30,7 +30,8 @@ internal sealed class BoltDatabase
     private long _usedCount;
     private byte[] _page;
 
-    /// <param name="stream">A seekable stream with the database at position 0.</param>
+    /// <summary>Opens a bbolt database for reading.</summary>
+    /// <param name="stream">A seekable stream in which the database starts at position 0.</param>
     /// <exception cref="SnapshotDamageException">The stream is not a bbolt database, or is truncated.</exception>
     public BoltDatabase(Stream stream, CancellationToken cancellationToken)
     {
@@ -64,7 +65,7 @@ internal sealed class BoltDatabase
     /// </summary>
     public long LengthRead => _usedCount * _meta.PageSize;
 
-    /// <summary>Returns the buckets in database order.</summary>
+    /// <summary>Returns the buckets of the bbolt database, in the order in which they are stored.</summary>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public IReadOnlyList<Bucket> Buckets()
     {
@@ -112,8 +113,8 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>
-    /// Checks that every database page that no bucket uses is on bbolt's list of free pages. The check is skipped if the database stores no
-    /// such list, which is normal for etcd. Call this method after all buckets have been read.
+    /// Checks that every unused database page is on bbolt's list of free pages. A page is unused if it belongs to no bucket, so read all
+    /// buckets before calling this method. The check is skipped if the database stores no list of free pages, which is normal for etcd.
     /// </summary>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public void CheckFreePages()
@@ -139,7 +140,7 @@ internal sealed class BoltDatabase
 
         if (count > (ulong)(free.Length / sizeof(ulong)))
         {
-            throw SnapshotDamageException.Malformed(id, "claims to list more free pages than fit in it");
+            throw SnapshotDamageException.Malformed(id, "has a freelist whose entry count is too large for the page size");
         }
 
         var known = new BitArray(_used);
@@ -150,7 +151,8 @@ internal sealed class BoltDatabase
 
         if (!known.HasAllSet())
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.PageUnreachable, "some database pages are neither in use nor free");
+            throw new SnapshotDamageException(
+                EtcdSnapshotFault.PageUnreachable, "some database pages are neither in use nor listed as free");
         }
     }
 
@@ -161,7 +163,7 @@ internal sealed class BoltDatabase
             if (page.IsBucket != areBuckets)
             {
                 throw new SnapshotDamageException(
-                    EtcdSnapshotFault.NotEtcd, $"page {page.Id} mixes entries and buckets, which etcd never does")
+                    EtcdSnapshotFault.NotEtcd, $"page {page.Id} has both key-value entries and buckets; etcd never writes such a page")
                 {
                     Page = (long)page.Id,
                 };
@@ -185,11 +187,11 @@ internal sealed class BoltDatabase
 
         if (page.Kind != BoltPage.Kinds.Branch || page.Count == 0 || page.Bytes.Length > MaxBranchLength || depth == MaxTreeDepth)
         {
-            throw SnapshotDamageException.Malformed(id, "is not a valid bbolt tree page");
+            throw SnapshotDamageException.Malformed(id, "is not a valid page of the bbolt database's B+ tree");
         }
 
-        // Copy the branch page, because reading its child pages overwrites the shared read buffer. Rent the copy from a pool, because a
-        // database has thousands of branch pages.
+        // Copy this branch page (an inner node of the B+ tree) out of the read buffer, because reading the child pages overwrites that
+        // buffer. Rent the memory for the copy from an array pool, because a database can have thousands of branch pages.
         byte[] own = ArrayPool<byte>.Shared.Rent(page.Bytes.Length);
         page.Bytes.CopyTo(own);
         var branch = new BoltPage(id, own.AsSpan(0, page.Bytes.Length), from, to);
@@ -217,7 +219,8 @@ internal sealed class BoltDatabase
         bool isItself = BinaryPrimitives.ReadUInt64LittleEndian(_page) == id;
         if (!isItself || length > MaxPageLength)
         {
-            throw SnapshotDamageException.Malformed(id, isItself ? "is too large for an etcd database" : "has the wrong page ID");
+            throw SnapshotDamageException.Malformed(
+                id, isItself ? "is larger than a page of an etcd database can be" : "has the wrong page ID");
         }
 
         Claim(_used, id + 1, more);
@@ -247,7 +250,8 @@ internal sealed class BoltDatabase
     {
         if (first > _meta.PageCount || count > _meta.PageCount - first)
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.PageOutOfRange, $"page {first} is out of range ({_meta.PageCount} pages)")
+            throw new SnapshotDamageException(
+                EtcdSnapshotFault.PageOutOfRange, $"page {first} is out of range, because the database has only {_meta.PageCount} pages")
             {
                 Page = (long)first,
             };
@@ -267,7 +271,7 @@ internal sealed class BoltDatabase
     }
 
     /// <summary>A bucket (a named collection of keys) in a bbolt database.</summary>
-    /// <param name="Value">The bytes that bbolt stores for the bucket. They start with a header that holds the ID of the bucket's root
-    /// page. If that ID is 0, the bucket has only one page, which follows the header.</param>
+    /// <param name="Value">The bytes that bbolt stores for the bucket. They start with a header that contains the ID of the bucket's root
+    /// page. An ID of 0 means that the bucket has a single page, which is stored directly after the header.</param>
     internal sealed record Bucket(string Name, byte[] Value);
 }

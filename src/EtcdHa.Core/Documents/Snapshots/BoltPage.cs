@@ -66,7 +66,7 @@ internal ref struct BoltPage
         int start = HeaderLength + (_next * ElementLength);
         if (start + ElementLength > Bytes.Length)
         {
-            throw SnapshotDamageException.Malformed(Id, "declares more entries than fit in a database page of its size");
+            throw SnapshotDamageException.Malformed(Id, "has an entry count that is too large for the size of the database page");
         }
 
         ReadOnlySpan<byte> element = Bytes[start..];
@@ -90,14 +90,14 @@ internal ref struct BoltPage
             && (_to.IsEmpty || Key.SequenceCompareTo(_to) < 0);
         _next++;
         return isOrdered ? true : throw new SnapshotDamageException(
-            EtcdSnapshotFault.KeysUnordered, $"page {Id} has keys that are not in order")
+            EtcdSnapshotFault.KeysUnordered, $"the keys in database page {Id} are not in sorted order")
         {
             Page = (long)Id,
         };
     }
 
-    // Returns a range of the bbolt page's bytes. Throws if the range extends past the page or overlaps the range returned before it. The
-    // overlap check keeps a corrupt page from making the reader process the same bytes repeatedly.
+    // Returns a range of bytes from the bbolt page. Throws if the range extends past the end of the page, or overlaps the range from the
+    // previous call. Without the overlap check, a corrupt page could make the reader process the same bytes repeatedly.
     private ReadOnlySpan<byte> Take(long start, uint length)
     {
         if (start < _end || start + length > Bytes.Length)

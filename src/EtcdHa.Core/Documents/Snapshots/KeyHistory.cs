@@ -8,15 +8,15 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal sealed class KeyHistory
 {
-    // The maximum number of slots in the hash table of keys, which limits the table to 24 MB. A snapshot with more keys is read in several
-    // passes.
+    // The maximum number of slots in the hash table that tracks a snapshot's etcd keys. It limits the table to 24 MB. If the keys do not
+    // fit into the table, the snapshot is read in several passes.
     private const int MaxSlots = 1 << 21;
 
     private readonly Stream _snapshot;
     private readonly long _revision;
     private readonly CancellationToken _cancellationToken;
 
-    // One bit for each stored version of an etcd key in the snapshot. The bit is set if that version is outdated because the key was
+    // Marks the outdated versions of the snapshot's etcd keys, with one bit per stored version. A version is outdated if its key was later
     // deleted or overwritten.
     private readonly BitArray _outdated;
 
@@ -53,10 +53,11 @@ internal sealed class KeyHistory
 
     /// <summary>
     /// Computes the hash of the snapshot's keys and values in the same way as etcd's HashKV call (mvcc/hash.go). The hash covers the data
-    /// up to the revision that was passed to the constructor.
+    /// up to the etcd revision that was passed to the constructor.
     /// </summary>
-    /// <param name="compactRevision">The compaction revision of the member whose hash is to be reproduced. It may be later than the
-    /// snapshot's compaction revision. Null if the member has never compacted.</param>
+    /// <param name="compactRevision">The revision at which a member last compacted its data, or null if that member has never compacted.
+    /// The result can then be compared with that member's HashKV result. The member may have compacted after the snapshot was
+    /// taken.</param>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public uint Hash(long? compactRevision)
     {
@@ -64,9 +65,9 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // The computed hash must equal the hash from etcd's HashKV call. Therefore, skip the old key versions that a compaction
-            // removes, even if the snapshot still contains them. Exception: if no key exists any more, etcd does hash the overwritten and
-            // deleted versions.
+            // Hash the same key versions as etcd's HashKV call, so that this hash can be compared with etcd's. HashKV skips key versions
+            // that have been compacted, even if they are still in the database file. Exception: if every key has been deleted, HashKV
+            // includes the compacted versions.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
@@ -79,8 +80,9 @@ internal sealed class KeyHistory
         return hash.Value;
     }
 
-    // Finds the newest stored version of each etcd key in the snapshot. The two arrays form a hash table that receives the results. For
-    // each key, the table holds the position of the newest version in the snapshot, or -1 if the key was deleted.
+    // Finds the newest version of each etcd key in the snapshot. The results go into a hash table that consists of two parallel arrays.
+    // "hashes" holds the hash of each key. "newest" holds the position of the key's newest version in the snapshot, or -1 if the key was
+    // deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {
         Read((number, revision, record) =>
@@ -116,7 +118,8 @@ internal sealed class KeyHistory
     {
         var database = new BoltDatabase(_snapshot, _cancellationToken);
         BoltDatabase.Bucket keys = database.Buckets().FirstOrDefault(b => b.Name == "key")
-            ?? throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database without etcd's key bucket");
+            ?? throw new SnapshotDamageException(
+                EtcdSnapshotFault.NotEtcd, "the file is a bbolt database, but not an etcd database: it has no bucket named 'key'");
         int number = 0;
         database.Read(keys, (key, value) =>
         {

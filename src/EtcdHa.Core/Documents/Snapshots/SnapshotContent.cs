@@ -10,7 +10,8 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// <summary>Reads etcd's data from the bbolt buckets of a snapshot. The bucket layout is defined in etcd's server/storage/schema.</summary>
 internal sealed class SnapshotContent
 {
-    // etcd's JSON property names start with a lower-case letter and spell "URLs" in capitals.
+    // Ignore case when parsing the JSON that etcd stores in its database, because etcd capitalizes property names differently than C#. etcd
+    // starts them with a lower-case letter and spells "URLs" in capitals.
     private static readonly JsonSerializerOptions AnyCase = new() { PropertyNameCaseInsensitive = true };
 
     private readonly List<EtcdSnapshotMember> _members = [];
@@ -73,7 +74,7 @@ internal sealed class SnapshotContent
     private static IReadOnlyList<BoltDatabase.Bucket> BucketsOf(BoltDatabase database)
         => database.Buckets() is var buckets && buckets.Any(b => b.Name == "key") && buckets.Any(b => b.Name == "meta")
             ? buckets
-            : throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database without etcd's buckets");
+            : throw new SnapshotDamageException(EtcdSnapshotFault.NotEtcd, "the file is a bbolt database, but not an etcd database");
 
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
 
@@ -94,7 +95,7 @@ internal sealed class SnapshotContent
         }
         catch (Exception e) when (e is JsonException or InvalidProtocolBufferException or ArgumentOutOfRangeException)
         {
-            throw new SnapshotDamageException(EtcdSnapshotFault.RecordMalformed, $"a record of the bucket {bucket} cannot be read");
+            throw new SnapshotDamageException(EtcdSnapshotFault.RecordMalformed, $"a record in database bucket '{bucket}' cannot be read");
         }
     }
 

@@ -1,9 +1,10 @@
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// The effective settings of an etcd process, from any source: <c>--name=x</c>, <c>--name x</c>, <c>-name=x</c>, <c>ETCD_NAME=x</c> or a
-/// configuration file. As in etcd, a configuration file replaces all other sources, and flags override environment variables
-/// (server/etcdmain/config.go).
+/// The effective settings of an etcd process. A setting can come from a flag (<c>--name=x</c>, <c>--name x</c> or <c>-name=x</c>), an
+/// environment variable (<c>ETCD_NAME=x</c>) or a configuration file. This class follows etcd's precedence rules
+/// (server/etcdmain/config.go). Flags override environment variables. If there is a configuration file, both flags and environment
+/// variables are ignored.
 /// </summary>
 internal sealed class EtcdCommandLine
 {
@@ -65,7 +66,8 @@ internal sealed class EtcdCommandLine
     }
 
     /// <summary>
-    /// Returns the flags of a command line in order, without leading dashes. As in Go's flag package, a flag without a value is true.
+    /// Returns the name and value of each flag in a command line, in order. The names have no leading dashes. A flag without a value gets
+    /// the value "true", as in Go's flag package.
     /// </summary>
     public static IEnumerable<(string Name, string Value)> Flags(IEnumerable<string> arguments)
     {

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
 /// Builds a topology from the etcd manifests of a running cluster. This class generates manifests from several candidate topologies, and
-/// picks the candidate whose manifests are closest to the existing manifests. The generated and existing manifests are identical if the
-/// cluster was built by following the kubeadm HA etcd guide. Otherwise, <see cref="ManifestDifference"/> reports the differences.
+/// picks the candidate whose manifests are closest to the existing manifests. If the cluster was built by following the kubeadm HA etcd
+/// guide, the generated manifests equal the existing manifests. If they differ, <see cref="ManifestDifference"/> reports the differences.
 /// </summary>
 internal static class ManifestImport
 {
@@ -81,9 +81,9 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Returns the Kubernetes versions that may have generated the imported manifests. The candidates are the versions found on the hosts,
-    // and every version for which kubeadm installs the cluster's etcd image tag. If kubeadm never installs that tag, the newest patch
-    // release of each Kubernetes minor version is a candidate.
+    // Returns the Kubernetes versions whose kubeadm may have generated the cluster's etcd manifests. The result includes the Kubernetes
+    // versions found on the hosts. It also includes every Kubernetes version whose default etcd image has the same tag as the cluster's
+    // etcd image. If no default image has that tag, the result includes the newest patch release of each Kubernetes minor version.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -210,9 +210,10 @@ internal static class ManifestImport
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // Returns the etcd flags from the member's manifest that must be imported as extra arguments. A flag that has kubeadm's default
-        // value is normally not imported. Such a flag is imported if it occurs more than once. It is also imported if it comes after
-        // kubeadm's alphabetically sorted flags, because newer kubeadm versions put extra arguments there.
+        // Returns the etcd flags in the member's manifest that must become extra arguments in the imported topology. A flag that has
+        // kubeadm's default value is normally left out. Such a flag is kept if the manifest lists it more than once. It is also kept if its
+        // position shows that the user added it: newer kubeadm versions write their own flags first, in alphabetical order, and the user's
+        // flags last.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -223,8 +224,8 @@ internal static class ManifestImport
                 && ((extrasComeLast && i > leading.Length) || !defaults.Contains(flag) || Pod.Flags.Count(f => f.Name == flag.Name) > 1));
         }
 
-        // Checks whether an environment variable sets an option that the generated manifest also sets with a flag. The import drops such
-        // variables, because etcd exits if an option is set both ways.
+        // Checks whether an environment variable of an imported etcd pod sets an option that EtcdHa already sets with a command-line flag.
+        // Such a variable is left out of the imported topology, because etcd exits if an option is set by both a variable and a flag.
         private static bool IsFlag(EtcdEnvironmentVariable variable, EtcdNameValue[] defaults)
             => ArgumentRules.FlagOf(variable.Name) is { } flag && (ArgumentRules.IsOwned(flag) || defaults.Any(d => d.Name == flag));
 
@@ -237,8 +238,8 @@ internal static class ManifestImport
                 ?? (Member.ClientUrls.Count > 0 ? Member.ClientUrls[0] : null);
         }
 
-        // Returns the member's IP address from the first source that has one: the peer URL, --listen-peer-urls, or the SANs of the peer
-        // certificate. In a peer certificate from kubeadm, the first IP address is the host's address.
+        // Returns the member's IP address. The method looks for an IP address in the member's peer URL, then in --listen-peer-urls, and
+        // then in the SANs of the peer certificate. kubeadm puts the host's address first among the IP addresses in those SANs.
         private string Address()
         {
             string[] hosts =

@@ -18,7 +18,8 @@ internal sealed class BackupSchedule(ClusterContext context)
     private static readonly TimeSpan BackupTime = TimeSpan.FromMinutes(31);
 
     /// <summary>Queries each host once for the status of its scheduled backups. Changes nothing.</summary>
-    /// <param name="queryLimit">Stops the wait. Hosts that have not answered by then are reported as Unknown.</param>
+    /// <param name="queryLimit">A token that stops waiting for the hosts. A host that has not answered when this token is canceled gets the
+    /// status Unknown.</param>
     public static async Task<EtcdBackupSchedule> ObserveAsync(
         EtcdTopology topology, ClusterHosts hosts, TimeProvider clock, CancellationToken cancellationToken,
         CancellationToken queryLimit = default)
@@ -85,17 +86,18 @@ internal sealed class BackupSchedule(ClusterContext context)
             return Record(context.Topology, null);
         }
 
-        context.Events.Warning("The topology keeps its backup schedule, because some hosts still have the timer. "
+        context.Events.Warning("The backup schedule was not removed from the topology, because some hosts still have the backup timer. "
             + "Run Unregister-EtcdBackupSchedule again.");
         return context.Topology;
     }
 
     /// <summary>
-    /// Reads the backup schedule from the backup timers on the hosts, and adds it to a topology that has no schedule. This is needed
-    /// because older topologies did not record the schedule.
+    /// If the topology has no backup schedule, reads the schedule from the backup timers on the hosts and adds it to the topology. Older
+    /// topologies did not record the schedule, although their hosts may have backup timers.
     /// </summary>
     /// <param name="members">The members whose hosts are queried. A host that does not answer is skipped.</param>
-    /// <returns>The topology with the hosts' schedule. It is unchanged if it already has a schedule, or if no host has one.</returns>
+    /// <returns>The topology with the schedule added. The topology is unchanged if it already has a schedule, or if no host has a
+    /// schedule.</returns>
     public async Task<EtcdTopology> AdoptAsync(EtcdTopology current, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
     {
         if (current.BackupSchedule is not null)
@@ -113,11 +115,12 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Updates the backup timers after a membership change, because each host's backup time depends on the member list. Also takes a backup
-    /// if the newest backup is older than the backup interval. A failure on a host is only a warning, because the membership change has
-    /// already succeeded.
+    /// Updates the hosts' backup timers after a membership change, because the time of each host's backup depends on the member list. Also
+    /// takes a backup if the newest backup is older than the backup interval. If this work fails on a host, the method only warns, because
+    /// the membership change has already succeeded.
     /// </summary>
-    /// <returns>The topology, as returned by <see cref="AdoptAsync"/>.</returns>
+    /// <returns>The topology. If it had no backup schedule, the schedule found on the hosts is added (see
+    /// <see cref="AdoptAsync"/>).</returns>
     public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         current = await AdoptAsync(current, members, cancellationToken);
@@ -128,8 +131,8 @@ internal sealed class BackupSchedule(ClusterContext context)
 
         await InstallAsync(current, members, FailuresAsWarnings, cancellationToken);
 
-        // Take a backup now if none of the hosts that are still in the cluster has a recent backup. This can happen because only the etcd
-        // leader's host takes backups, and that host may have just been removed from the cluster.
+        // Take a backup now if no remaining host has a recent backup. Only the etcd leader's host takes backups, so the recent backups may
+        // all be on a host that was just removed from the cluster.
         using var queryLimit = new CancellationTokenSource(QueryTime);
         EtcdBackupSchedule status = await ObserveAsync(current, context.Hosts, context.Clock, cancellationToken, queryLimit.Token);
         if (status.LastBackup is not { } last || status.Time - last > schedule.Interval)
@@ -175,8 +178,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         return [.. changed];
     }
 
-    // Starts the backup service on the given members' hosts immediately. The service starts on the etcd leader's host first. The other
-    // hosts then see that a recent backup exists, and do not take another.
+    // Starts the systemd backup service now on the given members' hosts. The service runs first on the etcd leader's host, where it takes a
+    // backup. On the other hosts, the service then detects that a recent backup exists, and takes no further backup.
     private async Task RunNowAsync(IReadOnlyList<EtcdMember> members, RunEvents reported, CancellationToken cancellationToken)
     {
         ConcurrentBag<EtcdMember> followers = [];
@@ -198,14 +201,15 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // Returns the backup status of one host, including its latest backup. A backup that a wrong clock dated in the future must not be
-    // reported instead of the backup that was really taken last.
+    // Returns the backup status of one host, including the time of the host's latest backup. If a clock was wrong, a backup can have a
+    // timestamp in the future. When the latest backup is chosen, a backup that is more than an hour in the future is ignored, unless the
+    // host has no other backup.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing
             : found.HasFailed ? EtcdBackupScheduleState.Failing
             : EtcdBackupScheduleState.Ok;
-        string reason = !found.IsEnabled ? "the timer is not running" : found.StatusMessage ?? "the backup has not run yet";
+        string reason = !found.IsEnabled ? "the backup timer is not running" : found.StatusMessage ?? "the backup has not run yet";
         IEnumerable<ScheduledBackup> own = found.Backups.Where(b => found.ClusterId is null || b.ClusterId == found.ClusterId);
         return new EtcdBackupScheduleHost(member, state, reason)
         {

@@ -21,11 +21,11 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 {
     private const string SnapshotName = "snapshot" + BackupFiles.SnapshotExtension;
 
-    /// <summary>Takes a backup. A failure leaves no partial backup behind.</summary>
-    /// <param name="path">An absolute path: either the snapshot file, ending in <c>.db</c>, or a folder in which a name is
-    /// generated.</param>
-    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>: the error of the last member that was
-    /// tried.</exception>
+    /// <summary>Takes a backup of the cluster. A failure leaves no partial backup behind.</summary>
+    /// <param name="path">The absolute path of the snapshot file to write (ending in <c>.db</c>), or of a folder. For a folder, the file
+    /// name is generated.</param>
+    /// <exception cref="EtcdClusterException"><c>SnapshotFailed</c>, <c>SnapshotCorrupt</c>: no member provided a usable snapshot. The
+    /// error describes the last attempt.</exception>
     /// <exception cref="EtcdStagingException"><c>SnapshotUnwritable</c>.</exception>
     public async Task<EtcdBackup> TakeAsync(string path, CancellationToken cancellationToken)
     {
@@ -73,8 +73,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // The backups with the highest etcd revisions are downloaded first. Also download the backup that was taken last, even if its
-        // revision is lower. That backup may hold the current data, because a manual restore can reset the cluster to a lower revision.
+        // Normally, the backups with the highest etcd revisions are downloaded. Also download the most recent backup by time. A manual
+        // restore can lower the cluster's revision, so that backup may hold the current data even though its revision is not the highest.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -94,10 +94,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Skip a backup on the host if the workstation already has a copy. A local backup counts as a copy if it has the same cluster
-            // ID and time, and the same or a higher etcd revision. The revision is compared because two backups can be taken in the same
-            // second. A higher local revision is accepted because the host reads the revision for its file name before it takes the
-            // snapshot.
+            // Skip a backup on the host if it has already been downloaded. A local backup counts as the same backup if it has the same
+            // cluster ID and time, and its etcd revision is not lower. The local revision can be higher: the host's revision is read from
+            // the file name, and the host chooses that name before it takes the snapshot.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -110,8 +109,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             if (current is not null && backup.ClusterId != current)
             {
                 context.Events.Warning(
-                    $"The backup {backup.Path} on {member} contains the data of another cluster, with ID {backup.ClusterId}. The "
-                    + $"topology and manifests that are saved with the backup describe the current cluster, with ID {current}.");
+                    $"The backup {backup.Path} on member {member} contains the data of another cluster (ID {backup.ClusterId}). However, "
+                        + $"the topology and manifests saved with the backup describe the current cluster (ID {current}).");
             }
 
             view ??= await ObserveAsync(cancellationToken);
@@ -190,8 +189,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Moves a downloaded backup from its temporary folder to its final path. If the move fails, the downloaded snapshot is kept, because
-    // the cluster might be lost before another snapshot can be taken.
+    // Moves a downloaded backup from its temporary folder to its final path. If the move fails, the snapshot file is not deleted, because
+    // there may be no chance to take another snapshot.
     private static BackupFiles Complete(string part, BackupFiles files, EtcdBackup backup, HostFiles found)
     {
         string snapshot = Path.Combine(part, SnapshotName);
@@ -210,8 +209,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         }
     }
 
-    // Orders the members that a snapshot can be taken from: healthy members first, starting with the leader, which has the latest commits.
-    // The other healthy members are also up to date, because each has just answered a linearizable read.
+    // Returns the members from which a snapshot can be taken, in order of preference. Healthy members come first, because they are up to
+    // date: each has just answered a linearizable read. Among the healthy members, the leader comes first, because it has the latest
+    // commits.
     private EtcdQuorumMember[] OrderSources(ClusterView view)
     {
         EtcdQuorumMember[] able =
@@ -228,7 +228,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
 
         foreach (string alarm in view.Alarms)
         {
-            context.Events.Warning($"The etcd alarm {alarm} is active. A cluster restored from this backup will have it too.");
+            context.Events.Warning(
+                $"The etcd alarm {alarm} is active. The alarm will also be active in a cluster restored from this backup.");
         }
 
         return able;
@@ -245,7 +246,7 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             if (order[i].ServingState != EtcdServingState.Serving)
             {
                 context.Events.Warning(
-                    $"{member} has no quorum. If the other members have kept accepting writes, the snapshot from this member is outdated.");
+                    $"Member {member} has no quorum. If the other members have kept accepting writes, this member's snapshot is outdated.");
             }
 
             try
@@ -257,9 +258,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // Discard this snapshot and take one from the next member if this snapshot is damaged. Do the same if its data differs from
-                // the other members' data, but only if the next member is healthy and at least three members are healthy. With fewer than
-                // three, no majority shows which data is correct.
+                // Discard this member's snapshot and take one from the next member if the snapshot is damaged. Do the same if the
+                // snapshot's data differs from the other members' data, but only if the next member and at least two others are healthy.
+                // With fewer than three healthy members, no majority shows whose data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))

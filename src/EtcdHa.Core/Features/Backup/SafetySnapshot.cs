@@ -3,17 +3,17 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Core.Features.Backup;
 
-/// <summary>The snapshot that a procedure saves in the staging folder before a risky change.</summary>
+/// <summary>
+/// Saves an etcd snapshot in the staging folder as a precaution, before an operation makes a risky change to the cluster.
+/// </summary>
 internal static class SafetySnapshot
 {
-    /// <summary>
-    /// Returns the phase (a named part of an operation's plan) that saves a snapshot in the staging folder before a risky change.
-    /// </summary>
-    /// <param name="apply">The function that performs the phase. It must call <see cref="SaveAsync"/> or
+    /// <summary>Returns the plan entry that saves an etcd snapshot in the staging folder before a risky change.</summary>
+    /// <param name="apply">The function that runs when the plan entry is executed. It must call <see cref="SaveAsync"/> or
     /// <see cref="SaveOrRefuseAsync"/>.</param>
     public static Phase Phase(string id, ClusterContext context, PhaseStep apply) => new(id, "Save and verify a snapshot")
     {
-        Pending = Change.OnWorkstation($"write a snapshot to {context.StagingPath}; the newest {SafetySnapshots.Kept} are kept"),
+        Pending = Change.OnWorkstation($"write a snapshot to {context.StagingPath}; the newest {SafetySnapshots.Kept} snapshots are kept"),
         Apply = apply,
     };
 
@@ -41,7 +41,10 @@ internal static class SafetySnapshot
         }
     }
 
-    /// <summary>Calls <see cref="SaveAsync"/>, and turns a failure into an error that recommends -SkipSnapshot.</summary>
+    /// <summary>
+    /// Saves an etcd snapshot in the staging folder before a risky change. If the snapshot cannot be saved, this method throws. The error
+    /// tells the operator that -SkipSnapshot makes the change without a snapshot.
+    /// </summary>
     /// <exception cref="EtcdClusterException"><c>SafetySnapshotFailed</c>.</exception>
     public static async Task SaveOrRefuseAsync(ClusterContext context, EtcdMember? without, CancellationToken cancellationToken)
     {

@@ -13,8 +13,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Implements the individual steps of a CA rotation for <see cref="CaRotationProcedure"/>. Each step skips work that is already done. To
-/// detect such work, a step reads the staging folder and tests which CAs the members accept.
+/// Performs the individual steps of a CA rotation for <see cref="CaRotationProcedure"/>. Each step skips work that is already done. A step
+/// finds out what is already done by reading the staging folder and by testing which CAs the members trust.
 /// </summary>
 internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
@@ -47,8 +47,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             return new() { IsCleanupOnly = true };
         }
 
-        // Before connecting to any control plane host, check that -Phase requests a stage of the CA rotation that may run next.
-        // RotationOrder.Of throws if the requested stage is out of order.
+        // A CA rotation has three stages, which must run in order. RotationOrder.Of throws if the -Phase parameter requests a stage out of
+        // order. Check this first, before connecting to any control plane host.
         EtcdCaRotationPhase? begun = _rotation.CurrentPhase;
         RotationOrder.Of(begun, request.Phase, request.IsRollback);
         IReadOnlyList<ControlPlaneHost> controlPlane = await InspectControlPlaneAsync(cancellationToken);
@@ -57,7 +57,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         if (isLockedOut)
         {
             context.Events.Warning($"The CA of {context.Topology} has expired, and the members reject all clients. All members will get a "
-                + "new CA and restart together. Afterwards, clients that the topology does not list need the new CA and a restart.");
+                + "new CA and restart together. Afterwards, give the new CA to any client outside the topology, and restart that client.");
         }
         else if (unknown.Count > 0)
         {
@@ -125,8 +125,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
             await RequireKeyAsync(cancellationToken);
         }
 
-        // Check for etcd clients that EtcdHa does not know, because they would lose access when the CA changes. A rollback skips this check
-        // while the old CA is still trusted, because it returns to the CA that those clients already use.
+        // Check for etcd clients that are unknown to EtcdHa, because they would lose access to etcd when the CA changes. Skip this check
+        // during a rollback of the CA rotation if the members still trust the old CA. In that case, the unknown clients keep their access,
+        // because their certificates come from the old CA.
         if (!request.IsRollback || state.WasOldCaRemoved)
         {
             await RequireKnown(await UnknownClientsAsync(state.ControlPlane, cancellationToken));
@@ -140,7 +141,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Checks that the CA that is being replaced can be removed: no unknown client is connected, and all members use reissued certificates.
+    /// Checks that the members can safely stop trusting the CA that a CA rotation replaces. All members must already use certificates from
+    /// the replacement CA. In addition, no client that is unknown to EtcdHa may be connected to etcd.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>UnknownClientsConnected</c>, <c>CaVerificationFailed</c>.</exception>
     public async Task RequireReadyToRemoveCaAsync(RotationState state, CancellationToken cancellationToken)
@@ -168,8 +170,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         if (cas.Length > 0)
         {
             context.Events.Warning(
-                $"The staging folder {context.StagingPath} has no CA, so the CA certificate was copied from the hosts. The rotation does "
-                + "not need the old CA's key. The members' certificates keep working until they expire.");
+                $"The staging folder {context.StagingPath} has no CA, so the CA certificate was copied from the hosts. The CA rotation can "
+                + "continue without the old CA's private key, and the members' current certificates stay valid until they expire.");
             _folder.Files.WriteText(_folder.CaCertificatePath, cas);
         }
     }
@@ -188,10 +190,12 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         cancellationToken);
 
     /// <summary>
-    /// Makes the members trust the CAs that the given phase of the CA rotation requires. etcd reads the CA file only at startup, so each
-    /// member is restarted. A member that an interrupted command already restarted is skipped.
+    /// Installs the CA certificates that the members must trust at the given stage of the CA rotation. Then restarts each member, because
+    /// etcd reads its CA file only at startup. If an earlier, interrupted command already restarted a member, that member is not restarted
+    /// again.
     /// </summary>
-    /// <param name="areCutOff">Whether the members reject all clients. If so, they all restart together.</param>
+    /// <param name="areCutOff">Whether the members currently reject all clients. If true, all members are restarted at the same
+    /// time.</param>
     public async Task TrustAsync(EtcdCaRotationPhase phase, bool areCutOff, CancellationToken cancellationToken)
     {
         await ForEachAsync(RequireKnownCasAsync, cancellationToken);
@@ -252,7 +256,10 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         return ForEachAsync(_files.PlaceAsync, cancellationToken);
     }
 
-    /// <summary>Reissues the certificates that were signed by the CA that is being replaced. Then verifies every member.</summary>
+    /// <summary>
+    /// Replaces the members' certificates from the outgoing CA of a CA rotation with certificates from the incoming CA. Then verifies every
+    /// member.
+    /// </summary>
     public async Task ReissueAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<MemberRenewal> found = await ObserveCertificatesAsync(cancellationToken);
@@ -281,8 +288,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Replaces an expired CA on the hosts, together with all certificates that it signed. This method does not verify the new
-    /// certificates, because they can be verified only after the members have restarted.
+    /// Replaces an expired CA on the hosts, together with all certificates that the expired CA signed. This method does not verify the new
+    /// certificates, because verification is possible only after the members have restarted.
     /// </summary>
     public async Task ReplaceAllAsync(CancellationToken cancellationToken)
     {
@@ -361,16 +368,16 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // A connection to the client port counts as an etcd client, unless it comes from the member's own address. Other
-                    // members need not be filtered out, because they connect to the peer port.
+                    // Count every address that is connected to etcd's client port as a client, except this member's own address. The other
+                    // members do not appear here, because they connect to the peer port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // An API server on the member's own host connects from the member's address, so it was not counted as an etcd client above.
-                // Detect such an API server by its running process instead.
+                // Detect an API server on the member's own host by looking for its process. The loop above cannot detect such an API
+                // server, because that loop ignores etcd client connections that come from the member's own IP address.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -401,7 +408,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 {
                     if (await _oldKey.IsKeptAsync(session, token))
                     {
-                        context.Events.Warning($"The rollback needs the old CA's key. {session.HostName} has a copy at {_oldKey.Path}.");
+                        context.Events.Warning(
+                            $"The rollback needs the old CA's key. The host {session.HostName} has a copy at {_oldKey.Path}.");
                     }
                 },
                 cancellationToken);
@@ -427,8 +435,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         }
     }
 
-    // Returns, by member name, the certificates that the CA rotation must still replace. A certificate must be replaced if it was not
-    // signed by the CA that the rotation switches to, or if the running etcd presents a different certificate than the file contains.
+    // Returns the certificates that the CA rotation must still replace, grouped by member name. A certificate must be replaced if it was
+    // not signed by the CA that the cluster is switching to. It must also be replaced if the running etcd presents a certificate that
+    // differs from the certificate file.
     private ILookup<string, string> OutdatedCertificates(IReadOnlyList<MemberRenewal> found)
     {
         string signer = CertificateDocument.TryRead(_rotation.TargetPem, out _)!.Sha256;

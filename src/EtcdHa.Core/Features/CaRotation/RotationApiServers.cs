@@ -32,20 +32,20 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
             else if (host.RestartObstacle is { } reason)
             {
                 context.Events.Warning(
-                    $"{host.HostName}: the API server is not running, and the rotation cannot start it, because {reason}.");
+                    $"{host.HostName}: the API server is not running, and the CA rotation cannot start it, because {reason}.");
             }
             else if (isEtcdHealthy && await host.IsReadyAsync(cancellationToken) == false)
             {
                 context.Events.Warning(
-                    $"{host.HostName}: the API server is not ready. If it is still not ready after its restart, the rotation "
-                    + "will stop before the new CA signs certificates. Repair the API server first.");
+                    $"{host.HostName}: the API server is not ready. Repair the API server first. If it is still not ready after the CA "
+                    + "rotation restarts it, the rotation will stop before issuing certificates from the new CA.");
             }
         }
     }
 
     /// <summary>
-    /// Restarts each API server that is not running, or whose process is older than the last change of the etcd CA file. Then verifies all
-    /// API servers. An API server that an interrupted command has already restarted is not restarted again.
+    /// Restarts each API server that is not running, or that was started before the etcd CA file last changed. Then verifies all API
+    /// servers. If an earlier, interrupted command already restarted an API server, that API server is not restarted again.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ApiServerAvailabilityAtRisk</c>, and the errors of
     /// <see cref="ApiServerHost.RestartAsync"/>.</exception>

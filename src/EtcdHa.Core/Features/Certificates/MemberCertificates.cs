@@ -7,11 +7,12 @@ namespace EtcdHa.Core.Features.Certificates;
 internal static class MemberCertificates
 {
     /// <summary>
-    /// Returns the status of each certificate file on a member's host, and of each certificate that the member presented in a TLS
-    /// handshake. The status of a file also shows whether the presented certificate differs from that file.
+    /// Returns status objects for a member's certificates. There is one object for each certificate file on the member's host, and one for
+    /// each certificate that the member presented in a TLS handshake. The object for a file also shows whether the member presented a
+    /// different certificate than the file contains.
     /// </summary>
-    /// <param name="place">A status object with the values that all of the member's certificates share. Each returned status starts as a
-    /// copy of this object.</param>
+    /// <param name="place">A template for the returned status objects. It holds the values that are the same for all of the member's
+    /// certificates.</param>
     /// <param name="files">The certificate files on the host, or null if the host could not be inspected.</param>
     /// <param name="shown">The certificates that the member's ports presented.</param>
     public static IEnumerable<EtcdCertificateStatus> Join(
@@ -45,8 +46,8 @@ internal static class MemberCertificates
             [
                 .. file.Findings,
                 new(EtcdCertificateState.ServedMismatch,
-                    $"{served.Path} serves a different certificate: serial number {served.SerialNumber}, "
-                    + $"but the file has {file.SerialNumber}"),
+                    $"the endpoint {served.Path} serves a certificate with serial number {served.SerialNumber}, "
+                    + $"but the certificate file has serial number {file.SerialNumber}"),
             ],
         };
 }

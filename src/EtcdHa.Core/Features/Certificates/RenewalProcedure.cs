@@ -9,10 +9,14 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Certificates;
 
 /// <summary>The operator's options for a certificate renewal.</summary>
-/// <param name="Names">The certificates to renew, by kubeadm's base names, such as <c>etcd/server</c>.</param>
+/// <param name="Names">The certificates to renew. Each name is a kubeadm file name without its extension, such as
+/// <c>etcd/server</c>.</param>
 internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOnlyCollection<string> Names)
 {
-    /// <summary>Renews only certificates that are invalid or expire within this time; null renews all.</summary>
+    /// <summary>
+    /// If set, only certificates that are invalid or that expire within this time span are renewed. If null, certificates are renewed
+    /// regardless of when they expire.
+    /// </summary>
     public TimeSpan? Within { get; init; }
 
     public IReadOnlyList<string> AddedSans { get; init; } = [];
@@ -34,6 +38,7 @@ internal sealed record RenewalRequest(IReadOnlyList<EtcdMember> Members, IReadOn
     }
 }
 
+/// <summary>The observed state of the cluster, from which a certificate renewal is planned.</summary>
 /// <param name="Members">The members that have certificates to renew.</param>
 /// <param name="ControlPlane">The control plane hosts whose client certificate is to be renewed.</param>
 /// <param name="LeftOut">The control plane hosts that could not be inspected.</param>
@@ -65,8 +70,8 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         if (request.Within >= Topology.CertificateValidity)
         {
             context.Events.Warning(
-                $"The topology's certificateValidityPeriod is only {Topology.CertificateValidity.TotalDays:0.#} days, which is not longer "
-                + "than -Within. The renewed certificates will immediately be due for renewal again.");
+                $"The topology's certificateValidityPeriod ({Topology.CertificateValidity.TotalDays:0.#} days) does not exceed the renewal "
+                    + "threshold (-Within), so the new certificates will be due for renewal as soon as they are issued.");
         }
 
         (_request, _desired) = (request, request.ApplyTo(Topology));
@@ -107,7 +112,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
                 Pending = [.. signed.SelectMany(m => Change.On(m.Member, $"replace {Names(m)} in {Topology.CertificatesDirectory}"))],
                 Apply = token => _renewal.RenewAllAsync(signed, Context.Events.Detail, token),
             },
-            new Phase("renew-control-plane", "Renew the API servers' client certificate, and query every member with it")
+            new Phase("renew-control-plane", "Renew the API servers' client certificate, and test it against every member")
             {
                 Pending = Change.OnHosts(
                     state.ControlPlane.Select(h => h.Name), $"replace {ClientName} in {Topology.ControlPlaneCertificatesDirectory}"),

@@ -20,16 +20,19 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
 
     private bool IsSingle => servers.Count == 1;
 
-    /// <summary>The outage warning to append to a restart confirmation. Empty if there are several API servers.</summary>
+    /// <summary>
+    /// A warning that restarting the only API server causes an outage. It is appended to the prompt that asks the operator to confirm the
+    /// restart. Empty if there are several API servers.
+    /// </summary>
     public string OutageNotice => IsSingle
         ? ". This is the only API server, so there will be an outage of the Kubernetes API while it restarts (about a minute)" : "";
 
     /// <summary>
-    /// Restarts the given API servers one at a time, starting with those that are not ready. An API server is restarted even if it is the
-    /// only ready one. If an API server was ready before its restart and is not ready afterwards, the remaining API servers are skipped. If
-    /// an API server was already not ready, its failure does not stop the remaining restarts.
+    /// Restarts the given API servers one at a time, starting with those that are not ready. An API server is restarted even if no other
+    /// API server is ready. If a restart breaks an API server that was ready, the remaining API servers are skipped. If an API server was
+    /// not ready even before its restart, a failed restart is recorded and the method continues.
     /// </summary>
-    /// <param name="restart">Restarts an API server. Throws unless the API server is ready afterwards.</param>
+    /// <param name="restart">A callback that restarts one API server. It throws if the API server is not ready after the restart.</param>
     /// <returns>The restarts that failed.</returns>
     public static async Task<IReadOnlyList<(string Host, EtcdHaException Error)>> RestartAllAsync<T>(
         IReadOnlyList<T> chosen, Func<T, Task> restart, CancellationToken cancellationToken)
@@ -38,7 +41,7 @@ internal sealed class ApiServerRollout(IReadOnlyList<IApiServer> servers, TimeSp
         List<(string, EtcdHaException)> failures = [];
         foreach (T server in await NotReadyFirstAsync(chosen, cancellationToken))
         {
-            // Check the readiness again, because this API server may have become ready while the previous API servers were restarting.
+            // Check again whether this API server is ready. It may have become ready while the previous API servers were restarting.
             bool wasReady = await server.IsReadyAsync(cancellationToken) != false;
             try
             {

@@ -9,10 +9,10 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.ControlPlane;
 
 /// <summary>
-/// Copies the etcd CA certificate and an API server client certificate to control plane hosts. Adds each host's result to the Details of
-/// the operation.
+/// Copies the etcd CA certificate and the API server's etcd client certificate to control plane hosts. The result for each host is added to
+/// the Details property of the EtcdOperation that the cmdlet returns.
 /// </summary>
-/// <param name="member">The member whose client certificate is copied.</param>
+/// <param name="member">The member whose apiserver-etcd-client certificate is copied. Each member has its own.</param>
 /// <param name="given">The control plane hosts, or null to use the topology's hosts.</param>
 /// <param name="directory">The absolute path of the certificates directory on the hosts.</param>
 internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember member, IReadOnlyList<EtcdSshTarget>? given, string directory)
@@ -39,7 +39,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
                 Pending =
                 [
                     .. Change.OnHosts(
-                        hosts.Select(h => h.Target.ToString()), $"write etcd/ca.crt and apiserver-etcd-client.crt and .key in {directory}"),
+                        hosts.Select(h => h.Target.ToString()),
+                        $"write etcd/ca.crt, apiserver-etcd-client.crt and apiserver-etcd-client.key in {directory}"),
                     .. Change.OnWorkstation("add the control plane hosts to the topology"),
                 ],
                 Apply = token => CopyAsync(hosts, token),
@@ -72,8 +73,9 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         Context.Events.Verbose($"connecting to {target.ToPath()}");
 
-        // Give each host its own HostRun, so that the host's journal records whether the copy to that host succeeded. The journal cannot
-        // record the outcome of the whole command, because the connection to the host closes before that outcome is known.
+        // Create a separate HostRun for each host, so that the host's journal records only whether copying the certificates to that host
+        // succeeded. The journal cannot record the outcome of the whole command, because the SSH connection to the host is closed before
+        // the command ends.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
@@ -95,8 +97,9 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDirectory = directory };
 
-        // If the topology already lists a control plane host, keep that entry, because overwriting it would lose any relative paths in its
-        // SSH settings. Overwrite the entry only if the operator named the hosts in a cmdlet parameter.
+        // If the topology already has an entry for a control plane host, keep the entry, because overwriting it would lose any relative
+        // paths in its SSH settings. The exception is when the operator passed the control plane hosts as a cmdlet parameter: those hosts
+        // replace the existing entries.
         return copy.WithControlPlaneHosts(hosts.Where(h => given is not null || copy.FindControlPlaneHost(h) is null));
     }
 

@@ -13,7 +13,7 @@ namespace EtcdHa.Core.Features.Import;
 /// Starts from an outdated topology and discovers the cluster's current members and settings. The discovery changes nothing. It also works
 /// if the cluster has no quorum or some hosts are unreachable.
 /// </summary>
-/// <param name="given">The stale topology.</param>
+/// <param name="given">The outdated topology.</param>
 /// <param name="importer">Reads the member list from etcd.</param>
 internal sealed class ClusterRefresher(
     EtcdTopology given, string stagingPath, ClusterImporter importer, ISshConnector connector, SshTargetResolver targets,
@@ -25,6 +25,7 @@ internal sealed class ClusterRefresher(
 
     private SurveyedHost[] Hosts => [.. _hosts.OrderBy(h => h.Key, StringComparer.Ordinal).Select(h => h.Value)];
 
+    /// <summary>Discovers the cluster's current members and settings, starting from the hosts of an outdated topology.</summary>
     /// <exception cref="EtcdClusterException"><c>RefreshClusterNotFound</c>.</exception>
     /// <exception cref="EtcdStagingException"><c>StagingFolderClusterMismatch</c>, <c>StagingFolderNotEmpty</c>.</exception>
     public async Task<ImportedCluster> ObserveAsync(CancellationToken cancellationToken)
@@ -35,9 +36,9 @@ internal sealed class ClusterRefresher(
             ImportedStaging.RequireEmptyOrImported(stagingPath);
         }
 
-        // Use the staging folder's CA and cluster ID only if the folder belongs to the cluster that is being refreshed. Another cluster may
-        // have taken over one of the topology's addresses. That cluster's CA and cluster ID could make the refresh import the wrong
-        // cluster.
+        // Use the staging folder's CA and cluster ID only if the folder belongs to the cluster whose topology is being refreshed. The
+        // folder could belong to another cluster that now runs on one of the topology's addresses. With that folder's CA and cluster ID,
+        // EtcdHa could import the other cluster by mistake.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
         string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
@@ -93,8 +94,9 @@ internal sealed class ClusterRefresher(
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
 
-    // Returns the name of the member whose host has the CA key. This is normally the member that is recorded as the CA key host
-    // ("decided"). If that member's host has the CA certificate but no CA key, returns another member whose host has the key, or "none".
+    // Returns the name of the member whose host stores the CA's private key. The parameter "decided" names the member that is expected to
+    // store the key. That name is returned unless the member's host has the CA certificate but lacks the key. If the host lacks the key,
+    // the method returns the name of another member whose host has the key, or "none" if no host has the key.
     private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
         => members.Any(m => m.Member.Name == decided && m.Host is { Ca: not null, Decisions.HasCaKey: false })
             ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
@@ -119,8 +121,8 @@ internal sealed class ClusterRefresher(
 
     private string Describe(string address) => _hosts.GetValueOrDefault(address) switch
     {
-        null => _failures.GetValueOrDefault(address, "the host was not reached").TrimEnd('.'),
-        { ClusterId: { } id } host => $"{address} has the data of member {host.Name ?? host.MemberId} of cluster {id}",
+        null => _failures.GetValueOrDefault(address, "the host could not be reached").TrimEnd('.'),
+        { ClusterId: { } id } host => $"host {address} has the data of member {host.Name ?? host.MemberId} from cluster {id}",
         _ => $"{address} has no etcd data",
     };
 
@@ -141,8 +143,8 @@ internal sealed class ClusterRefresher(
 
     private ClusterHosts Connect() => new(connector, member => targets.Resolve(member, given));
 
-    // Returns the hosts whose etcd data has the given cluster ID. If there are none, returns the hosts that have no etcd data but still
-    // have the static pod manifest of their member.
+    // Returns the hosts whose etcd data has the given cluster ID. If no host has such data, returns the hosts that have lost their etcd
+    // data but still have an etcd manifest with the expected member name.
     private SurveyedHost[] HostsOfCluster(string id) => Hosts.Any(h => h.ClusterId == id)
         ? [.. Hosts.Where(h => h.ClusterId == id)]
         : [.. Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
@@ -168,11 +170,12 @@ internal sealed class ClusterRefresher(
             .GroupBy(list => string.Join(' ', list.Select(e => $"{e.Id}={e.Name}={e.PeerUrls[0]}").Order(StringComparer.Ordinal)))
             .MaxBy(g => g.Count())?.First() is not { } listed)
         {
-            _warnings.Add("No etcd answered, so the member list was read from the files on the hosts. Check it before a restore.");
+            _warnings.Add("No member responded, so the member list was read from files on the hosts. Check the list before a restore.");
             return configured;
         }
 
-        // A member that has never started has no name in etcd's member list, so it cannot be added to the topology.
+        // A member that has never started has an empty name in etcd's member list. Look up its name in the topology, by its address. If the
+        // topology has no member at that address, the unnamed member is left out of the refreshed topology.
         EtcdClusterMember[] named =
         [
             .. listed.Select(e => e.Name.Length > 0 ? e : e with { Name = given.Members.FirstOrDefault(m => IsAt(m, e))?.Name ?? "" }),
@@ -199,9 +202,9 @@ internal sealed class ClusterRefresher(
         }
     }
 
-    // Builds the cluster's member list from the configuration files on the hosts. The main source is kubeadmcfg.yaml, because EtcdHa keeps
-    // its member list up to date on every host. A static pod manifest is used only for the member that it starts, because its entries for
-    // other members may be outdated.
+    // Builds the cluster's member list from the configuration files on the hosts. The main source is the initial-cluster argument in
+    // kubeadmcfg.yaml, because EtcdHa keeps that argument up to date on every host. A host's etcd manifest supplies only the name and peer
+    // URL of the member on that host, because the manifest's list of other members may be outdated.
     private List<EtcdClusterMember> ConfiguredMembers(SurveyedHost[] witnesses)
     {
         string stale = given.InitialCluster();
@@ -221,9 +224,9 @@ internal sealed class ClusterRefresher(
         static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
     }
 
-    // Guesses how to reach a member from etcd's member list over SSH. If the member's address is not in the outdated topology, the SSH
-    // settings are copied from the topology's member with the same name. If no member has that name, they are copied from the topology's
-    // first member.
+    // Guesses the SSH settings for an entry of etcd's member list, and returns a member with those settings. If the topology has a member
+    // with the entry's address, that member is returned. If not, the SSH settings are copied from the topology's member with the entry's
+    // name. If neither the address nor the name is in the topology, the SSH settings are copied from the topology's first member.
     private EtcdMember GuessHost(EtcdClusterMember entry)
     {
         string host = UrlOf(entry).Host;

@@ -12,11 +12,11 @@ namespace EtcdHa.Core.Features.Import;
 /// </summary>
 internal static class HostSettings
 {
-    /// <summary>Returns a copy of the topology that has the etcd settings found on the hosts.</summary>
+    /// <summary>Returns a copy of the topology, updated with the etcd settings that were found on the hosts.</summary>
     /// <param name="topology">The topology to update. It must already have the cluster's current members and initial-cluster-token.</param>
     /// <param name="hosts">The hosts that were inspected, by member name.</param>
-    /// <param name="warnings">Receives a warning for each host whose etcd manifest has settings that cannot be stored in a
-    /// topology.</param>
+    /// <param name="warnings">The list that warnings are added to. A host gets a warning if a topology cannot represent the settings in the
+    /// host's etcd manifest.</param>
     public static EtcdTopology Apply(EtcdTopology topology, IReadOnlyDictionary<string, SurveyedHost> hosts, List<string> warnings)
     {
         Dictionary<string, EtcdTopology> views = [];
@@ -185,8 +185,8 @@ internal static class HostSettings
             .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
-        // Find the SANs that are in the certificates of all inspected hosts but are not yet listed for any member in the topology. The code
-        // below also gives these SANs to the members whose hosts were not inspected.
+        // Find the new SANs that all inspected hosts have in their certificates. A SAN is new if the topology lists it for no member. These
+        // SANs are also assigned to the members whose hosts were not inspected.
         string[] added = found.Count < 2 ? []
             : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
         return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>
@@ -196,8 +196,8 @@ internal static class HostSettings
     }
 
     // Returns the extra SANs of one certificate on a host, in the order in which the host's kubeadmcfg.yaml lists them. An IP address in
-    // the certificate is returned only if kubeadmcfg.yaml or the topology also lists that address. This rule skips a member's former
-    // address, which stays in the certificate after the address has changed.
+    // the certificate is returned only if kubeadmcfg.yaml or the topology also lists that address. This rule filters out a member's former
+    // IP address, which the certificate may still contain.
     private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
     {
         string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);

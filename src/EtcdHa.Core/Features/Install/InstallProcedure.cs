@@ -81,7 +81,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
                 Apply = install.Members.StartAsync,
                 ContinuesWithoutFailedHosts = true,
             },
-            new("update-members", "Change the running members one at a time, the leader last")
+            new("update-members", "Update the running members one at a time, and the leader last")
             {
                 Pending = Changes(plan.Steps.Where(step => step.HostName is not null).Except(together)),
                 Apply = install.Members.RollAsync,
@@ -106,8 +106,9 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         };
     }
 
-    // This method is called twice: before and after the user confirms the plan. The second call reuses the confirmed plan's topology, so
-    // that a new cluster keeps the initial-cluster-token that was generated for that plan.
+    // Inspects the hosts. This method is called twice: before and after the user confirms the plan. For a new cluster, the first call
+    // generates an initial-cluster-token and stores it in the plan's topology. The second call reuses that topology, so that no second
+    // token is generated.
     protected override async Task<ClusterInstaller> ObserveAsync(CancellationToken cancellationToken)
     {
         _keys ??= StagedPlan.BeginKeys(request.Topology, request.Members.Count, request.StagingPath);
@@ -135,8 +136,8 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         return ValueTask.CompletedTask;
     }
 
-    // Summarizes the plan's steps for the confirmation prompt. File names are omitted, because the detailed plan lists them. Omitting them
-    // is safe, because the PlanDrift class detects any file that changes after the user has confirmed.
+    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them. The
+    // omission is safe: the PlanDrift class uses the detailed plan to detect files that change after the user has confirmed.
     private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch

@@ -8,17 +8,17 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Reissues certificates in the staging folder for members that are about to be reinstalled. New certificates are needed if the existing
-/// ones name an old address, or if their private keys are lost. Keys can be lost because they exist only on the member's host after a
-/// cluster import, a refresh of the staging folder, or Remove-EtcdStaging.
+/// Reissues certificates in the staging folder for members that are about to be reinstalled. A member needs new certificates if its
+/// existing certificates contain an old IP address, or if their private keys are lost. After a cluster import, a refresh of the staging
+/// folder, or Remove-EtcdStaging, the private keys exist only on the member's host. Losing that host then also loses the keys.
 /// </summary>
 internal static class MemberCertificatesPhase
 {
     /// <summary>
-    /// Returns the members that need new certificates, because their certificates in the staging folder are invalid or their keys are lost.
-    /// Changes nothing.
+    /// Returns the members that need new certificates, because their certificates in the staging folder are invalid or their private keys
+    /// are lost. This method changes nothing.
     /// </summary>
-    /// <param name="context">The context, whose topology has the members in their desired state.</param>
+    /// <param name="context">The cluster to check. Its topology must describe the desired state of the members.</param>
     public static async Task<IReadOnlyList<EtcdMember>> FindAsync(
         ClusterContext context, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
@@ -30,7 +30,7 @@ internal static class MemberCertificatesPhase
     /// <summary>Returns the stage of an operation that reissues the given members' certificates in the staging folder.</summary>
     /// <param name="members">The members that need new certificates, as returned by <see cref="FindAsync"/>.</param>
     public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members)
-        => new("issue-certificates", "Reissue certificates in the staging folder that are invalid or have lost their keys")
+        => new("issue-certificates", "Reissue the certificates in the staging folder that are invalid or whose private keys are missing")
         {
             Preconditions = [.. members.Select(member => (PhaseStep)(token => Task.Run(Of(context, member).RequireSigner, token)))],
             Pending = [.. members.SelectMany(member => Change.OnWorkstation($"issue certificates for {member} at {member.Address}"))],

@@ -7,8 +7,8 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Runs a plan's steps on the members' hosts, under the quorum guard. Each step runs the same code as the cmdlet for that single step, such
-/// as Install-EtcdStaticPod.
+/// Executes an installation plan on the members' hosts, while the quorum guard protects the cluster. This class shares its code with the
+/// cmdlets that install only one component, such as Install-EtcdStaticPod.
 /// </summary>
 /// <param name="planned">The plan, and the host state from which the plan was created. The host state was read while the hosts were
 /// locked.</param>
@@ -41,16 +41,18 @@ internal sealed class MemberRunner(
         {
             recorder.Abort(recorder.Open, string.Create(
                 CultureInfo.InvariantCulture,
-                $"etcd was not started: {ready} of {all} members are ready, and a new cluster needs {plan.Quorum}"));
+                $"etcd was not started: only {ready} of {all} members are ready, but a new cluster needs at least {plan.Quorum}"));
             throw new HostsFailedException();
         }
 
         return RunInParallelAsync(startsEtcd: true, cancellationToken);
     }
 
-    /// <summary>Applies the plan, one member at a time, to the members for which the plan restarts a running etcd or kubelet.</summary>
-    /// <exception cref="HostsFailedException">A host failed earlier in the plan. No member is restarted, because the member on the failed
-    /// host may be down.</exception>
+    /// <summary>
+    /// Executes the plan on the hosts where it restarts a running etcd or kubelet. These hosts are changed one at a time.
+    /// </summary>
+    /// <exception cref="HostsFailedException">An earlier part of the plan failed on some host. The member on that host may be down, so no
+    /// other member is restarted.</exception>
     public Task RollAsync(CancellationToken cancellationToken)
     {
         if (failures.Count > 0)
@@ -72,22 +74,22 @@ internal sealed class MemberRunner(
         {
             try
             {
-                // Installation steps that do not start etcd reuse the host state from when the plan was created. Steps that start etcd get
-                // null instead, which makes them inspect the host again.
+                // Before starting etcd, the host must be inspected again; passing null as the known host state forces this. All other
+                // installation steps reuse the host state that was read when the plan was created.
                 MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
                 await PhasesAsync(member, InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd), isAlone: false, known, token);
             }
             catch (DisruptionDeferredException)
             {
                 throw new EtcdClusterException(
-                    EtcdError.PlanChanged, member, "etcd has started on the host in the meantime, and a planned step could restart it");
+                    EtcdError.PlanChanged, member, "etcd was started after the plan was created, so a planned step could now restart etcd");
             }
         },
         cancellationToken);
 
-    // Runs several groups of installation steps on one host, such as the kubelet steps and then the file steps. Normally, each group
-    // finishes before the next group starts. If the host has no etcd yet, the next group starts as soon as the previous group is only
-    // waiting, for example for the kubelet to start. This saves time.
+    // Runs several groups of installation steps on one host, in order. For example, one group configures the kubelet, and the next group
+    // copies files. If the host has no etcd yet, the groups may overlap to save time: the next group starts while the previous group is
+    // still waiting, for example for the kubelet to start.
     private async Task PhasesAsync(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
@@ -116,8 +118,8 @@ internal sealed class MemberRunner(
         await Task.WhenAll(begun);
     }
 
-    // Runs one group of installation steps, such as the kubelet steps, on one host. isAlone is true if no other member is being changed at
-    // the same time. Only then may the steps restart a running etcd.
+    // Runs one group of installation steps on one host, such as the steps that configure the kubelet. Pass isAlone = true if no other
+    // member is being changed at the same time. Only then may the steps restart a running etcd.
     private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.PlanPhase)];
@@ -127,8 +129,9 @@ internal sealed class MemberRunner(
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
-        // Mark the remaining plan steps of this host and step group as done. A successful step can be left unmarked if the host's response
-        // was lost: the step is retried, finds nothing left to change, and so reports no result.
+        // The call above succeeded, so all of these plan steps are complete. Mark any unmarked step as done. A step can be unmarked if the
+        // host made the change but its response was lost. The step was then retried, found nothing to change, and was therefore never
+        // marked.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
         {
             recorder.Done(step, step.After.Sha256);

@@ -9,8 +9,8 @@ internal sealed class PlanBuilder(
     EtcdTopology topology, IReadOnlyList<MemberChanges> hosts, IReadOnlyDictionary<string, EtcdQuorumDecision> decisions)
 {
     /// <summary>
-    /// Returns all steps of the plan, numbered in execution order. The steps passed in <paramref name="before"/> come first, followed by
-    /// the steps on the hosts.
+    /// Returns all steps of the plan, numbered in execution order. The steps that the caller passes in <paramref name="before"/> come
+    /// first. The steps that change the hosts follow.
     /// </summary>
     public IReadOnlyList<EtcdPlanStep> Steps(IEnumerable<EtcdPlanStep> before)
     {
@@ -20,8 +20,9 @@ internal sealed class PlanBuilder(
                 .Select(c => Step(host, c.Phase, c.Change)).ToArray()),
         ];
 
-        // The plan first changes, in parallel, the hosts whose steps do not restart or stop a running etcd. A new cluster needs this
-        // parallel start, because a majority of its members must start together. The plan then changes the remaining hosts one at a time.
+        // Order the plan's steps in two groups of hosts. The first group has the hosts where the plan does not restart or stop a running
+        // etcd. These hosts are changed in parallel, because the members of a new cluster must start together to form a majority. The
+        // second group has the remaining hosts, which are changed one at a time.
         EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Phase)];
         IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];
@@ -93,7 +94,8 @@ internal sealed class PlanBuilder(
         {
             _ when host.RestartsEtcd(change) => $"etcd on {name} restarts; {Effect(decisions.GetValueOrDefault(name))}",
             { Step.Effect: StepEffect.RestartsEtcd, Change: not EtcdChange.Unchanged } when !isRunning
-                => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} running, quorum {(members / 2) + 1}",
+                => $"etcd on {name} starts; {OthersRunning(host.Host.Member)} of {members} members are already running, "
+                    + $"and quorum needs {(members / 2) + 1}",
             { Step: UnitStep { Effect: StepEffect.RestartsKubelet } } when isRunning
                 => $"etcd on {name} keeps running while the kubelet restarts",
             { Step: FileStep or PendingFileStep } when isRunning && phase == EtcdPlanPhase.Files && IsCertificate(change.Path)

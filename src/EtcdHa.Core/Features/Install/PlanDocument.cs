@@ -8,8 +8,9 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Reads and writes a plan as JSON. The output is deterministic, with a fixed field order and LF line endings. It contains the topology as
-/// YAML text, members as names, and no secrets. Reading is strict: an unknown or missing field is an error.
+/// Reads and writes a plan as JSON. The JSON is deterministic, with a fixed field order and LF line endings. The topology is embedded as
+/// YAML text, and members are referred to by name. The JSON contains no secrets. When a plan is read, an unknown or missing field causes an
+/// error.
 /// </summary>
 internal static class PlanDocument
 {
@@ -23,7 +24,8 @@ internal static class PlanDocument
     /// <summary>Returns the SHA-256 of a plan's JSON text, in lower-case hex. The hash identifies the plan in locks and journals.</summary>
     public static string Sha256(EtcdPlan plan) => Sha256Sum.Of(Write(plan));
 
-    /// <exception cref="EtcdPlanException"><c>PlanFileInvalid</c>: the document is not a plan, has a different version, or is
+    /// <summary>Parses the JSON text of a plan file.</summary>
+    /// <exception cref="EtcdPlanException"><c>PlanFileInvalid</c>: the text is not a plan, has a different format version, or is
     /// inconsistent.</exception>
     /// <exception cref="EtcdTopologyException">The plan's topology cannot be read.</exception>
     public static EtcdPlan Read(string json, string fileName)
@@ -34,7 +36,7 @@ internal static class PlanDocument
             EtcdPlan plan = JsonSerializer.Deserialize<EtcdPlan>(json, Options(topology))!;
             bool isNumbered = plan.Steps.Select(s => s.Number).SequenceEqual(Enumerable.Range(1, plan.Steps.Count));
             return !isNumbered ? throw Invalid(fileName, "the plan's steps are not numbered consecutively from 1.")
-                : !Path.IsPathFullyQualified(plan.StagingPath) ? throw Invalid(fileName, "the plan's stagingPath is not absolute.")
+                : !Path.IsPathFullyQualified(plan.StagingPath) ? throw Invalid(fileName, "the field 'stagingPath' is not an absolute path.")
                 : plan;
         }
         catch (JsonException e)
@@ -56,7 +58,7 @@ internal static class PlanDocument
                 : null;
         (string? version, string? kind) = (Text("apiVersion"), Text("kind"));
         return (version, kind) != (ApiVersion, Kind)
-                ? throw Invalid(fileName, $"its apiVersion and kind are '{version}' and '{kind}', not '{ApiVersion}' and '{Kind}'.")
+                ? throw Invalid(fileName, $"the file has apiVersion '{version}' and kind '{kind}'; expected '{ApiVersion}' and '{Kind}'.")
             : HasNull(root) ? throw Invalid(fileName, "a field is null.")
             : Text("topology") ?? throw Invalid(fileName, "it has no topology.");
     }
@@ -126,7 +128,7 @@ internal static class PlanDocument
     {
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
             => read((reader.TokenType == JsonTokenType.String ? reader.GetString() : null)
-                ?? throw new JsonException($"an {typeof(T).Name} value must be a string."));
+                ?? throw new JsonException($"a value of type {typeof(T).Name} must be written as a JSON string."));
 
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(write(value));
     }

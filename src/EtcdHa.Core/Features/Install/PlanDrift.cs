@@ -3,19 +3,19 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Compares a saved plan with a newly computed plan for the same topology and settings. Every value that can be recomputed must be equal in
-/// both plans, because someone may have edited the saved plan's file.
+/// Compares a saved plan with a newly computed plan for the same topology and settings. Every value in the saved plan is compared if it can
+/// be computed again. The comparison therefore also detects manual edits to the plan file.
 /// </summary>
 internal static class PlanDrift
 {
     private const int MaxListed = 5;
 
     /// <summary>
-    /// Rejects an outdated plan. A plan is outdated if a file, directory or systemd unit is neither in the state that the plan recorded nor
-    /// in the state that the plan produces.
+    /// Throws if a saved plan is outdated. For each file, directory and systemd unit, the plan records two states: before and after the
+    /// planned change. The plan is outdated if the current state matches neither of the two recorded states.
     /// </summary>
-    /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>, with the host, the target, and the recorded and current
-    /// states.</exception>
+    /// <exception cref="EtcdPlanException"><c>PlanOutdated</c>. The message names the host, the file or unit, the recorded state and the
+    /// current state.</exception>
     public static void ThrowIfDrifted(EtcdPlan plan, EtcdPlan now)
     {
         string[] all = [.. OfHosts(plan, now), .. OfSteps(plan, now)];
@@ -28,7 +28,8 @@ internal static class PlanDrift
     }
 
     /// <summary>
-    /// Returns the step in <paramref name="steps"/> that has the same member and target as <paramref name="step"/>, or null.
+    /// Searches <paramref name="steps"/> for the plan step that matches <paramref name="step"/>. Two steps match if they belong to the same
+    /// member and change the same file, directory or systemd unit. Returns null if no step matches.
     /// </summary>
     public static EtcdPlanStep? FindMatchingStep(EtcdPlanStep step, IEnumerable<EtcdPlanStep> steps)
         => steps.FirstOrDefault(s =>
@@ -50,7 +51,7 @@ internal static class PlanDrift
         bool HasHost(EtcdPlanStep step) => plan.Hosts.Any(h => (h.Member.Name, h.HostName) == (step.Member?.Name, step.HostName));
         foreach (EtcdPlanStep step in plan.Steps.Where(s => s.HostName is not null && !HasHost(s)))
         {
-            yield return Text(step, "belongs to a step whose host is missing from the plan's list of hosts");
+            yield return Text(step, "is to be changed on a host that is missing from the plan's list of hosts");
         }
     }
 
@@ -62,7 +63,9 @@ internal static class PlanDrift
         {
             if (FindMatchingStep(step, plan.Steps) is not { } planned)
             {
-                yield return Text(step, $"needed no change when the plan was created, but is now {Describe(step.Before)}: {step.Reason}");
+                yield return Text(
+                    step,
+                    $"needed no change when the plan was created, but its state is now {Describe(step.Before)}. Reason: {step.Reason}");
             }
             else if (step.Before != planned.Before && step.RestartsUnit is null)
             {
@@ -72,7 +75,8 @@ internal static class PlanDrift
             {
                 yield return Text(
                     step,
-                    $"was planned as {Describe(planned.After)}, but the topology and staging folder now require {Describe(step.After)}");
+                    $"has the target state {Describe(planned.After)} in the plan, "
+                    + $"but the topology and staging folder now require the state {Describe(step.After)}");
             }
             else if (step.RestartsEtcd && !planned.RestartsEtcd)
             {
@@ -92,21 +96,22 @@ internal static class PlanDrift
         }
     }
 
-    // Checks whether a step writes a certificate or key that is generated only when the plan is executed. The plan cannot contain the hash
-    // of such a file, because its content is random. The plan has a hash for every other file.
+    // Checks whether a plan step writes a certificate or key that will be generated when the plan is executed. Such a file has random
+    // content, so it is the only kind of file whose hash the plan cannot contain.
     private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
-    // Returns whether a step now makes a different kind of change, or has a different reason, than the saved plan says. Returns false for a
-    // step that restarts a systemd unit or generates a certificate, because the reason for such a step normally changes when an interrupted
-    // plan is resumed.
+    // Compares a newly computed plan step with the same step in the saved plan. Returns true if the two steps make a different kind of
+    // change, or give a different reason for the change. Always returns false for a step that restarts a systemd unit or generates a
+    // certificate. The reason that such a step gives is normally different when an interrupted plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
         => step.RestartsUnit is null && !IsGeneratedInRun(planned)
             && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }
             && (step.Change, step.Reason) != (planned.Change, planned.Reason);
 
-    // Returns whether a step that restarts etcd would now have a different effect on the quorum than the saved plan describes. The old and
-    // new descriptions of the effect are compared without their digits, because a changed member count alone is not a different effect.
+    // Compares a newly computed plan step with the same step in the saved plan. Returns true if the step restarts etcd, and the two plans
+    // describe the restart's effect on the quorum differently. Digits in the descriptions are ignored, so that a different number of
+    // members does not count as a different effect.
     private static bool HasDifferentEffect(EtcdPlanStep step, EtcdPlanStep planned)
     {
         static string Words(EtcdPlanStep step) => string.Concat(step.QuorumEffect.Where(c => !char.IsAsciiDigit(c)));

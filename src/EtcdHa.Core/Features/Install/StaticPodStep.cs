@@ -14,7 +14,9 @@ internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMe
 
     public EtcdStaleData StaleData { get; init; }
 
-    /// <summary>Whether to write the manifest without checking the member's files first.</summary>
+    /// <summary>
+    /// Whether to write the etcd manifest without first checking the member's files on the host, such as its certificates.
+    /// </summary>
     public bool SkipsFileCheck { get; init; }
 
     protected override string Disruption => "replace the manifest and restart etcd";
@@ -33,8 +35,9 @@ internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMe
             session, target with { Settings = new() { StaleData = StaleData } }, expected, Generator, tools, cancellationToken);
         if (pod.Status == EtcdChange.Unchanged)
         {
-            // Reset the kubelet's CrashLoopBackOff delay for etcd, even though the manifest is unchanged. An earlier cmdlet in the pipeline
-            // may have repaired the file that made etcd crash, in which case etcd can start right away.
+            // Reset the kubelet's CrashLoopBackOff delay for etcd, even though the manifest is unchanged. etcd may have been crashing
+            // because of another file, and an earlier cmdlet in the pipeline may have just repaired that file. The reset lets etcd start
+            // right away.
             await CrashBackOff.TryClearAsync(session, Topology, target.Member, tools.Log, cancellationToken);
         }
 

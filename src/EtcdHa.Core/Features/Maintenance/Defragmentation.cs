@@ -18,14 +18,14 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
     private double _bytesPerSecond = double.PositiveInfinity;
 
     /// <summary>Returns the current size and quota of a member's database.</summary>
-    /// <param name="view">A cluster view that includes the member's host.</param>
+    /// <param name="view">The observed state of the cluster. It must include the inspection results of the member's host.</param>
     /// <exception cref="EtcdClusterException"><c>DatabaseSizeUnknown</c>: the member does not report its database size.</exception>
     public static EtcdDefragmentation Of(ClusterView view, EtcdMember member)
     {
         EtcdQuorumMember? found = view.Find(member);
         if (found?.Health?.DbSize is not { } size)
         {
-            string why = found?.Reason ?? "it is not a member of the cluster";
+            string why = found?.Reason ?? "the member is not in the cluster's member list";
             throw new EtcdClusterException(EtcdError.DatabaseSizeUnknown, member.Name, why) { Subject = member };
         }
 
@@ -41,13 +41,14 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         };
     }
 
-    /// <summary>Returns the phase that defragments the given members.</summary>
+    /// <summary>Returns the part of a plan that defragments the given members, one at a time.</summary>
     public Phase PhaseFor(IReadOnlyList<EtcdMember> members) => new("defragment", "Defragment one member at a time, the leader last")
     {
         Preconditions = [token => quorumGuard.RequirePossibleAsync(EtcdQuorumStep.Defragment, members, token)],
         Pending = Change.On(
             members,
-            policy.IsOffline ? "stop etcd, defragment its database, and start it" : "defragment; etcd answers no requests meanwhile"),
+            policy.IsOffline ? "stop etcd, defragment its database, and start etcd again"
+                : "defragment the database; the member answers no requests during that time"),
         Apply = token => RunAsync(members, token),
     };
 
@@ -103,7 +104,8 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         }
         else
         {
-            // Stop a running backup first. etcd would wait for the snapshot transfer to finish, and block all requests meanwhile.
+            // Stop any running backup before defragmenting. During a backup, the defragmentation would wait for the snapshot transfer to
+            // finish, and etcd would block all requests during that wait.
             bool wasSaving = session is not null
                 && (await session.RunAsync("stop the running backup", BackupUnits.Stop, BackupEndTime, cancellationToken, repeatable: true))
                     .ThrowIfFailed().Answer.Value("ended") is not null;
@@ -126,8 +128,9 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
-    // Repeats a scheduled backup that was aborted so that a member could be defragmented. The leader's host takes the new backup. The
-    // backup service is also started on the defragmented member's host, to clear the failed status that the aborted backup left there.
+    // Takes a new backup after EtcdHa has aborted a scheduled backup in order to defragment a member. The new backup is taken on the
+    // leader's host. This method also starts the backup service on the defragmented member's host, to clear the failed state in which the
+    // aborted backup left that systemd service.
     private async Task RetryBackupAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;

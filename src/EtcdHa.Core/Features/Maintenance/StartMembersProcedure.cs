@@ -22,7 +22,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         [
             new("start-members", "Start the members, and wait until they are healthy and have the same data as the others")
             {
-                Pending = Change.On(startable, $"restore {MemberSteps.ManifestPath} if needed, and let the kubelet start etcd"),
+                Pending = Change.On(
+                    startable, $"move the manifest back to {MemberSteps.ManifestPath} if needed, and let the kubelet start etcd"),
                 Apply = token => StartAsync(startable, state.Quorum.HasQuorum == true, token),
             },
         ])
@@ -48,8 +49,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             await MemberStop.WaitUntilHealthyAsync(
                 QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
 
-        // Check that the members that were just started have the same data as the other members. This is needed only if the cluster had no
-        // quorum before they started. With a quorum, the quorum guard has already compared the data.
+        // Check that the newly started members have the same data as the other members. The check is needed only if the cluster had no
+        // quorum before these members started. If the cluster had a quorum, the quorum guard has already compared the data.
         if (!hadQuorum)
         {
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);

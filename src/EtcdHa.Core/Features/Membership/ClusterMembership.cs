@@ -30,12 +30,14 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
     public EtcdMember Member => member;
 
-    /// <summary>The member ID that <see cref="RemoveGracefullyAsync"/> removed. Empty until that method is called.</summary>
+    /// <summary>
+    /// The ID of the member that <see cref="RemoveGracefullyAsync"/> removed from the cluster. Empty until that method is called.
+    /// </summary>
     public string RemovedId { get; private set; } = "";
 
     private Disruption Removal => new(EtcdQuorumStep.Remove, Member);
 
-    /// <summary>Locks the hosts of all members. For a member that is being added, the new member's host is locked too.</summary>
+    /// <summary>Locks the hosts of all current members. If a member is being added, also locks the new member's host.</summary>
     public Task LockAsync(CancellationToken cancellationToken) => _quorumGuard.LockAsync([Member], cancellationToken);
 
     /// <summary>Checks that the member's host does not belong to another cluster.</summary>
@@ -63,9 +65,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
 
     /// <summary>
-    /// Checks that the member's host does not have a different etcd CA than the cluster. Call this method instead of
-    /// <see cref="RequireInstallableAsync"/> if the host still has old etcd data that will be moved aside.
-    /// <see cref="RequireInstallableAsync"/> creates an installation plan, which is not possible while the old data is in place.
+    /// Checks that the member's host has either the cluster's etcd CA or no etcd CA. Use this method when the host still has old etcd data
+    /// that will be moved aside later. In that situation, the full check (<see cref="RequireInstallableAsync"/>) cannot be used, because it
+    /// cannot plan an installation while the old data is in place.
     /// </summary>
     public Task RequireSameCaAsync(CancellationToken cancellationToken)
         => InstallPhase.RequireSameCaAsync(context, _request, cancellationToken);
@@ -76,8 +78,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         context, isCleared ? _request with { Settings = install with { StaleData = EtcdStaleData.MoveAside } } : _request, anyData: false);
 
     /// <summary>
-    /// Checks that a member can move to a new IP address. The address must belong to the member's current host. Reports each other host
-    /// that cannot reach the address.
+    /// Checks that a member's IP address can be changed. The new address must belong to the host that the member already runs on. The
+    /// method reports an error for each other member's host that cannot reach the new address.
     /// </summary>
     /// <param name="id">The member's ID in etcd's member list.</param>
     /// <exception cref="EtcdHostException"><c>MemberIdentityConflict</c>, <c>MemberStopped</c>.</exception>
@@ -142,7 +144,10 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         await ObserveUntilAsync(IsHealthy, cancellationToken);
     }
 
-    /// <summary>Removes a learner that never started, because no other member could join while it is listed.</summary>
+    /// <summary>
+    /// Removes the member from the cluster if it was added as a learner but never started. As long as such a learner is in etcd's member
+    /// list, no other member can join.
+    /// </summary>
     public async Task RemoveUnstartedLearnerAsync(CancellationToken cancellationToken)
     {
         // A learner that never started has no name in etcd's member list, so its ID is used as its name.
@@ -152,7 +157,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             await RemoveAsync(id, onlyDead: true, cancellationToken);
             await ClearHostAsync(isForGood: false, cancellationToken);
             await OperationRecord.EndAsync(context.Hosts, OperationKind.MemberChange, cancellationToken);
-            context.Events.Warning($"{Member} never started and was removed again. The cluster continues without it.");
+            context.Events.Warning($"The new member {Member} never started and was removed. The cluster continues without it.");
         }
     }
 
@@ -166,16 +171,16 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
             : null);
 
     /// <summary>
-    /// Stops a member and then removes it from the cluster, so that its clients' requests do not fail (see
-    /// <see cref="QuorumGuard.RemoveAsync"/>). If the removal fails, the member is started again. Repair-EtcdMember therefore does not use
-    /// this method: a member with wrong data must never start again.
+    /// Stops a member and then removes it from the cluster (see <see cref="QuorumGuard.RemoveAsync"/>). Stopping the member first keeps
+    /// client requests from failing during the removal. If the removal fails, this method starts the member again. Repair-EtcdMember does
+    /// not use this method, because a member with wrong data must never start again.
     /// </summary>
     public Task RemoveGracefullyAsync(string id, CancellationToken cancellationToken)
         => _quorumGuard.RemoveAsync(Member, RemovedId = id, cancellationToken);
 
     /// <summary>
-    /// Returns the part of the plan that stops etcd on a former member's host and renames its files (<see cref="ClearHostAsync"/>). If the
-    /// host is leaving the cluster permanently, an unreachable host is not an error.
+    /// Returns the plan step that stops etcd on a former member's host and renames the member's files (<see cref="ClearHostAsync"/>). If
+    /// the host is leaving the cluster permanently, the step succeeds even if the host is unreachable.
     /// </summary>
     public Phase ClearHost(string id, bool isForGood) => new(id, $"Clear {context.Hosts.NameOf(Member)}. Files are renamed, not deleted")
     {
@@ -193,8 +198,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     };
 
     /// <summary>
-    /// Clears the CORRUPT alarm after verifying that the remaining members have the same data. No member can be added while the alarm is
-    /// active.
+    /// Verifies that the cluster's current members have the same data, and then clears etcd's CORRUPT alarm. The alarm must be cleared
+    /// because no member can be added while it is active.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>DataInconsistent</c>, <c>DataComparisonFailed</c>, <c>AlarmDisarmFailed</c>.</exception>
     public async Task ClearCorruptAsync(CancellationToken cancellationToken)
@@ -212,17 +217,20 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     /// Stops etcd on the host of a former member by removing the static pod manifest. After etcd has exited, moves the etcd data directory
     /// aside.
     /// </summary>
-    /// <param name="isForGood">Whether to also move aside the certificates and the kubelet's drop-in and configuration.</param>
+    /// <param name="isForGood">Whether the host is leaving the cluster permanently. If so, the certificates, the kubelet's systemd drop-in
+    /// and the kubelet's configuration file are also moved aside.</param>
     /// <returns>The files that were moved. If the host is unreachable or now belongs to another cluster, the method warns and returns
     /// null.</returns>
-    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: nothing on the host was changed.</exception>
-    /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member; <c>EtcdStopTimeout</c>.</exception>
+    /// <exception cref="EtcdClusterException"><c>MemberListUnavailable</c>: etcd's member list could not be read, so nothing on the host
+    /// was changed.</exception>
+    /// <exception cref="EtcdHostException"><c>HostDataInUse</c>: the data belongs to a current member. <c>EtcdStopTimeout</c>: etcd did not
+    /// stop in time.</exception>
     public async Task<EtcdMemberRemoval?> ClearHostAsync(bool isForGood, CancellationToken cancellationToken)
     {
         KubeletOptions options = KubeletOptions.Of(Topology, Member);
         if (context.Hosts.IsForeign(Member))
         {
-            context.Events.Warning($"{context.Hosts.NameOf(Member)} belongs to another cluster now and was not changed.");
+            context.Events.Warning($"The host {context.Hosts.NameOf(Member)} was not changed, because it now belongs to another cluster.");
             return null;
         }
 
@@ -296,7 +304,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
         void WarnNotUpdated(EtcdMember other, Exception error)
             => context.Events.Warning(
-                $"{other}: kubeadmcfg.yaml still lists the old members ({error.Message}). Run Install-EtcdCluster to update it.");
+                $"{other}: kubeadmcfg.yaml still has the old member list ({error.Message}). Run Install-EtcdCluster to update the file.");
     }
 
     private bool IsHealthy(ClusterView view) => view.Find(Member) is { ServingState: EtcdServingState.Serving };
@@ -315,7 +323,7 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         string found = seen.DataIds is { } ids ? EtcdIds.Hex(ids.MemberId) : "none";
         if (found != id)
         {
-            string change = $"{Topology.DataDirectory} should hold the data of member {id} (member ID found: {found})";
+            string change = $"{Topology.DataDirectory} does not hold the data of member {id} (member ID in that directory: {found})";
             throw new EtcdHostException(EtcdError.MemberIdentityConflict, session.HostName, Member.Name, change) { Subject = Member };
         }
 
@@ -360,8 +368,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // Returns the maximum number of Raft entries by which a learner may lag behind the cluster when EtcdHa promotes it. etcd itself only
-    // requires 90 % of the leader's Raft index, which can allow a very large lag, so EtcdHa uses a stricter limit.
+    // Returns how many Raft entries a learner may be behind the cluster and still be promoted to a voting member. This limit is stricter
+    // than etcd's own. etcd promotes a learner that has reached 90 % of the leader's Raft index, and such a learner can still be very far
+    // behind.
     private static ulong MaxLag(ulong newest) => Math.Clamp(newest / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)

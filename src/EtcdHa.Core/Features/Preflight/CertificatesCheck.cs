@@ -5,8 +5,8 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks that existing certificates on the host match the kubeadm HA etcd guide and the staging folder's CA, and reports those that would
-/// be replaced.
+/// A preflight check of the certificates that already exist on a host. Each certificate must match the one that the kubeadm HA etcd guide
+/// would create, and must be signed by the CA in the staging folder. The check reports each certificate that an installation would replace.
 /// </summary>
 internal sealed class CertificatesCheck : IHostCheck
 {
@@ -47,7 +47,7 @@ internal sealed class CertificatesCheck : IHostCheck
             FileFindingKind.Ca => Error(
                 Kind, text, "Use the staging folder that this host's cluster was built with. "
                     + "If you no longer need that cluster, move its certificates aside on the host."),
-            FileFindingKind.Unexpected => Warn(Kind, text, "Remove the file manually, unless it is needed."),
+            FileFindingKind.Unexpected => Warn(Kind, text, "If the file is not needed, remove it manually."),
             FileFindingKind.Absent => Warn(Kind, text, "Run Copy-EtcdMemberFiles to copy the file.") with { IsFixedByInstall = true },
             _ => Warn(Kind, text, "Run Copy-EtcdMemberFiles to replace the file.") with { IsFixedByInstall = true },
         };

@@ -15,8 +15,8 @@ internal sealed class DiskSpaceCheck : IHostCheck
     private const long InodeWarningThreshold = 1000;
     private const long InodeErrorThreshold = 50;
 
-    // Measures the free disk space, and the size of any existing etcd data. Existing data reduces the free space that the member still
-    // needs.
+    // Returns a query that measures the host's free disk space and the size of any existing etcd data. The size matters because a member
+    // that already has data on the disk needs less additional space.
     public HostQuery Query(PreflightSubject subject) => new(PreflightFunctions.Nearest + $$"""
         for path in {{PosixShell.Join(Paths(subject))}}; do
             printf 'space|%s|%s\n' "$(stat -f -c '%a|%S|%d|%c' -- "$(nearest "$path")")" "$path"
@@ -60,8 +60,8 @@ internal sealed class DiskSpaceCheck : IHostCheck
             : free + held >= recommended ? Pass(Kind, finding)
             : isData ? Warn(
                 Kind,
-                $"{finding}; {Size(recommended)} is recommended "
-                    + "(three times etcd's quota, for the database, snapshots and defragmentation)",
+                $"{finding}; {Size(recommended)} of free space is recommended "
+                    + "(three times etcd's storage quota, to leave room for the database, snapshots and defragmentation)",
                 $"{freeSpaceRemedy}, or lower {EtcdQuota.Flag}.")
             : Warn(Kind, $"{finding}; {Size(recommended)} is recommended", $"{freeSpaceRemedy}.");
         return result with { Value = free };

@@ -6,8 +6,8 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks the inotify limits. If root reaches a limit, the kubelet exits with "Failed to start cAdvisor: inotify_init: too many open files"
-/// or "inotify_add_watch …: no space left on device".
+/// Checks that the host's inotify limits are high enough for the kubelet, which runs as root. If the root user reaches one of these limits,
+/// the kubelet exits with "Failed to start cAdvisor: inotify_init: too many open files" or "inotify_add_watch …: no space left on device".
 /// </summary>
 internal sealed class InotifyCheck : IHostCheck
 {
@@ -36,8 +36,8 @@ internal sealed class InotifyCheck : IHostCheck
             yield break;
         }
 
-        // Warn about low inotify limits only if the kubelet is not running. A running kubelet already has the inotify instances and watches
-        // that it needs. The limit must allow two watches per cgroup: one for the kubelet and one for systemd.
+        // Warn about low inotify limits only if the kubelet is not running, because a running kubelet already has the inotify resources
+        // that it needs. max_user_watches must allow two watches per cgroup: one for the kubelet and one for systemd.
         bool isRunning = answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
         yield return !isRunning && instances < used + KubeletInstances ? Warn(
                 Kind,

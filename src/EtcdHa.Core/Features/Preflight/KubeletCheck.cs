@@ -28,15 +28,15 @@ internal sealed class KubeletCheck : IHostCheck
             ];
     }
 
-    // A stopped kubelet is an error only if it has already been configured. A kubelet that was just installed from a package crash-loops
-    // until it is configured.
+    // Reports a stopped kubelet as an error only if the kubelet has already been configured to run etcd. A kubelet that was just installed
+    // from a package has no configuration yet, so it is normal for it to crash-loop.
     private static CheckResult OfUnit(UnitState unit, bool isConfigured)
     {
         string state = $"{unit.ActiveState}, {unit.SubState}";
         return unit.IsRunning ? Pass(EtcdHostCheckKind.Kubelet, "running")
             : isConfigured ? Error(
                 EtcdHostCheckKind.Kubelet, $"not running ({state}), although it is configured to run etcd",
-                "Check journalctl -u kubelet on the host. Install-EtcdKubeletService restarts the kubelet and shows why it exits.")
+                "Check journalctl -u kubelet on the host, or run Install-EtcdKubeletService to restart the kubelet and see why it exits.")
                 with
             { IsFixedByInstall = true }
             : Inform(
@@ -51,8 +51,8 @@ internal sealed class KubeletCheck : IHostCheck
             : release == KubeletRelease.Read(desired) ? Pass(EtcdHostCheckKind.KubeletVersion, version, version)
             : Warn(
                 EtcdHostCheckKind.KubeletVersion, $"{version}, but the topology specifies {desired}",
-                $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the hosts' version. "
-                    + $"The manifest is generated for {desired}.")
+                $"Install kubelet {desired} on the host, or set the topology's Kubernetes version to the installed kubelet version. "
+                + "The etcd manifest is generated for the version in the topology.")
                 with
             { Value = version };
     }

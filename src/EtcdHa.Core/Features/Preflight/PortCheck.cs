@@ -11,7 +11,8 @@ namespace EtcdHa.Core.Features.Preflight;
 /// <summary>Checks that etcd's ports are free or used by this member's own etcd, and that no other etcd is running on the host.</summary>
 internal sealed class PortCheck : IHostCheck
 {
-    // A command line may contain secrets, so the script extracts only etcd's name and data directory.
+    // Returns a script that finds the processes that listen on etcd's ports. From the command line of an etcd process, the script reports
+    // only the member name and the data directory, because other arguments may contain secrets.
     public HostQuery Query(PreflightSubject subject) => new(HostProcesses.UidFunction + $$"""
         owner=$(stat -L -c %u -- {{PosixShell.Quote(subject.Topology.DataDirectory)}} 2>/dev/null) || owner=0
         ports={{PosixShell.Quote(string.Join('|', Desired(subject).Select(w => w.Key.Port).Distinct()))}}
@@ -56,10 +57,10 @@ internal sealed class PortCheck : IHostCheck
             .. Desired(subject).Select(desired => OfPort(
                 subject, desired.Key, Array.Find(sockets, s => desired.Any(w => s.ConflictsWith(IPAddress.Parse(w.Host), w.Port))),
                 listeners)),
-            others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd listens on the host")
+            others.Length == 0 ? Pass(EtcdHostCheckKind.OtherEtcd, "no other etcd instance is listening on the host")
                 : Warn(
-                    EtcdHostCheckKind.OtherEtcd, "another etcd listens on the host: " + others,
-                    "Stop the other etcd and disable its unit, unless it is meant to run. "
+                    EtcdHostCheckKind.OtherEtcd, "another etcd instance is listening on the host: " + others,
+                    "If the other etcd instance is not needed, stop it and disable its systemd unit. "
                         + "Both instances share the disk, and clients may connect to the wrong one."),
         ];
     }
@@ -69,8 +70,9 @@ internal sealed class PortCheck : IHostCheck
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(PreflightSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
-    // Returns the processes that listen on the host's ports. An etcd process that runs under an unrelated user account is never treated as
-    // this member's etcd, even if it has the member's name and data directory.
+    // Returns the processes that listen on the host's ports, and marks the process that is this member's etcd. A process counts as this
+    // member's etcd if its command line has the member's name and data directory. A process that runs under an unrelated user account never
+    // counts.
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);
@@ -102,11 +104,11 @@ internal sealed class PortCheck : IHostCheck
         CheckResult result = socket is null ? Pass(Kind, $"{port} is free")
             : holder is null ? Error(
                 Kind, $"{port} is in use by an unknown process",
-                $"Find the process that uses the port with ss -ltnp (package iproute2) and stop it, or {another}")
+                $"Run 'ss -ltnp' (package iproute2) to find the process that uses the port. Stop that process, or {another}")
             : holder.IsMember ? Pass(Kind, $"{port} is in use by {subject.Member.Name}'s own etcd, process {holder.Id}")
             : Error(
                 Kind, $"{port} is in use by {(holder.IsEtcd ? "another etcd: " : "")}{holder.Text}",
-                $"Stop the process that uses the port and the service that starts it, or {another}");
+                $"Stop the process that uses the port (and any service that starts that process), or {another}");
         return result with { Target = target, Value = holder?.Id };
     }
 

@@ -7,15 +7,15 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Listens on a member's unused client and peer ports, so that the other hosts can test real connections. The listener is
-/// systemd-socket-activate, which is on every systemd host. It accepts a connection, runs <c>true</c> and disconnects. It exits when it is
-/// stopped, or after <see cref="MaxLifetime"/> at the latest.
+/// Listens on a member's client and peer ports while etcd does not use them, so that the other hosts can test whether they can connect. The
+/// listener is the program systemd-socket-activate, which every host with systemd has. For each connection, the listener runs the command
+/// <c>true</c> and disconnects. If EtcdHa does not stop the listener, it exits by itself after <see cref="MaxLifetime"/>.
 /// </summary>
 internal static class TemporaryListener
 {
     /// <summary>
-    /// The time after which the temporary TCP listener of the port check exits by itself. This frees the ports even if the workstation or
-    /// the SSH connection is lost.
+    /// How long the temporary TCP listener on etcd's ports may run before it exits by itself. This limit frees the ports even if the
+    /// workstation crashes or the SSH connection is lost.
     /// </summary>
     public static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(45);
 

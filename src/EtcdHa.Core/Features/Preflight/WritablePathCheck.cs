@@ -6,9 +6,10 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 namespace EtcdHa.Core.Features.Preflight;
 
 /// <summary>
-/// Checks that root can write to the installation paths, and that the SSH user can write to their home directory. The check really creates
-/// and removes a temporary directory and file, because mount options, file attributes or security modules can block writes that the file
-/// mode allows. The check writes nothing to the manifest folder, because the kubelet would run any file in that folder.
+/// Checks that root can write to the directories that the installation uses, and that the SSH user can write to their home directory. The
+/// check creates and removes a temporary directory and file. Reading the file mode would not be enough, because mount options, file
+/// attributes or security modules can also block writes. The check writes nothing to the static pod manifest folder, because the kubelet
+/// would try to run any file in that folder.
 /// </summary>
 internal sealed class WritablePathCheck : IHostCheck
 {
@@ -75,9 +76,9 @@ internal sealed class WritablePathCheck : IHostCheck
             $"{user} cannot write to {path}: {reason}",
             !isDenied ? "Remount the file system as writable, or free up space on it. Check with findmnt -T and df."
                 : user == "root"
-                    ? "SELinux, AppArmor or an immutable attribute denies root access. "
+                    ? "Even root is denied access, because of SELinux, AppArmor or an immutable file attribute. "
                         + "Check with ausearch -m avc -ts recent, journalctl -k and lsattr -d."
-                : "The SSH user must have and own a home directory, because kubeadmcfg.yaml is stored there. Check with ls -ld.");
+                : "Give the SSH user a home directory that the user owns; kubeadmcfg.yaml is stored there. Check the owner with ls -ld.");
     }
 
     private static string[] Paths(PreflightSubject subject) =>

@@ -7,9 +7,10 @@ using EtcdHa.Core.Host.DataDirectory;
 namespace EtcdHa.Core.Features.Restore;
 
 /// <summary>
-/// Rebuilds a cluster that has lost its quorum, from a snapshot or from the data of one member. First, the restored data is written to
-/// every host, beside the host's old data. Only then are the old members stopped and their data replaced. The restored cluster has a new
-/// initial-cluster-token, so no old member can join it. <see cref="ClusterRestore"/> implements the individual actions.
+/// Rebuilds a cluster that has lost its quorum. The data comes from a snapshot or from one surviving member. First, the restored data is
+/// written to every host, next to the host's old data. Then the old members are stopped, and the restored data replaces their old data. The
+/// restored cluster has a new initial-cluster-token, so no old member can join it. <see cref="ClusterRestore"/> implements the individual
+/// steps of the restore.
 /// </summary>
 internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest request) : Procedure<RestoreState>(context)
 {
@@ -36,7 +37,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
         [
             Restore.Preflight(state),
             MemberCertificatesPhase.For(Context.With(desired), state.WithoutCertificates),
-            new("prepare", "Record the restore on the hosts, and find etcd's restore tool")
+            new("prepare", "Record on the hosts that a restore is in progress, and find etcd's restore tool")
             {
                 Preconditions = [token => Restore.RequireQuorumLostAsync(state, token)],
                 Pending = Change.On(open, $"create {folder}, and pull the etcd image if it is missing"),
@@ -50,14 +51,14 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On(empty, Stop),
                 Apply = token => Restore.StopAsync(state, empty, token),
             },
-            new Phase("stop-survivor", $"Stop all members, {state.Source.Survivor} last, and keep that member's database")
+            new Phase("stop-survivor", $"Stop all members, with member {state.Source.Survivor} last, and keep the last member's database")
             {
                 Pending = Change.On(open.Except(empty), Stop),
                 Apply = token => Restore.StopSurvivorAsync(state, token),
             }.When(stopsSurvivor),
             new("build-data", "Copy the snapshot to the hosts, verify its checksum, and restore it beside the old data")
             {
-                Pending = Change.On(open, $"write the snapshot, and the data restored from it, to {folder}"),
+                Pending = Change.On(open, $"write the snapshot and the restored data to the folder {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),
             },
             new("swap-data", "Verify again that there is no quorum, and replace the old data with the restored data")
@@ -75,7 +76,7 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.OnWorkstation("update the topology"),
                 Apply = async token => Topology = await Restore.RecordAsync(state, token),
             },
-            new("start-members", "Start all members together, disarm the snapshot's alarms, and wait until the members are healthy")
+            new("start-members", "Start all members together, disarm any alarms saved in the snapshot, and wait until all are healthy")
             {
                 Preconditions = [token => Restore.RequireInstallableAsync(state, token)],
                 Pending = InstallPhase.Changes(desired, state.Members, "start etcd"),

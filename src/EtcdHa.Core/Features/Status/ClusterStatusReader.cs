@@ -13,13 +13,17 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Queries the status of a cluster. A slow or failing cluster does not affect the queries of other clusters.</summary>
 /// <param name="connector">Connects to hosts. The connections are closed when the query ends.</param>
 /// <param name="throughSsh">True to reach the members' ports through SSH.</param>
-/// <param name="backups">The known backups. The status reports the cluster's newest verified backup among them.</param>
-/// <param name="time">The timeout for one cluster.</param>
+/// <param name="backups">The known backups. The returned status includes the newest of these backups that belongs to the cluster and has
+/// been verified.</param>
+/// <param name="time">The timeout for querying one cluster.</param>
 internal sealed class ClusterStatusReader(
     ISshConnector connector, bool throughSsh, SshTargetResolver targets, IReadOnlyList<EtcdBackup> backups, TimeSpan time,
     TimeProvider clock)
 {
-    /// <summary>Queries one cluster. A failure is returned as the state Unknown, with its reason.</summary>
+    /// <summary>
+    /// Queries the status of one cluster. If the query fails, this method returns a status with the state Unknown and the reason for the
+    /// failure.
+    /// </summary>
     public async Task<EtcdClusterStatus> ReadAsync(EtcdTopology topology, string stagingPath, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -41,9 +45,9 @@ internal sealed class ClusterStatusReader(
         }
     }
 
-    // Returns the cluster's quorum status, and adds a problem for each setting that will cause harm when a member next starts, such as
-    // --force-new-cluster. The settings are read from the member's manifest. If the member's host was not inspected, they are read from the
-    // command line of the running etcd.
+    // Returns the cluster's quorum status, and adds each dangerous etcd setting to the status's list of problems. A setting is dangerous if
+    // it would cause harm at the member's next start; an example is --force-new-cluster. The settings are read from each member's manifest.
+    // If a member's host was not inspected, they are read from the command line of the running etcd instead.
     private static EtcdQuorum WithDangers(ClusterView view, IReadOnlyList<EtcdMember> forcing) => view.Quorum with
     {
         Problems =
@@ -93,9 +97,9 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
-        // Wait until the members have answered or timed out. Then allow the optional checks (certificate expiry and --force-new-cluster)
-        // another 10% of the timeout for the whole status query. The limit is short because these checks hang if a host is down or a
-        // firewall drops traffic to the peer port.
+        // Wait until the members have answered or timed out. Then allow 10% of the status query's timeout for two optional checks to
+        // finish: the check of certificate expiry and the check for --force-new-cluster. Keep this extra time short, because these checks
+        // hang if a host is down or a firewall drops traffic to the peer port.
         await Task.WhenAny(observing);
         queryLimit.CancelAfter(time * 0.1);
         await Task.WhenAll(observing, ending, saving, forcing, controlPlane);
@@ -105,8 +109,8 @@ internal sealed class ClusterStatusReader(
         {
             quorum = ClusterStatus.Nothing(
                 topology,
-                $"another cluster answers at these addresses, with ID {quorum.ClusterId} (see Test-EtcdClusterHealth); "
-                    + $"if that is the intended cluster, set clusterId: {quorum.ClusterId} in the topology");
+                $"another cluster answers at the members' addresses; its ID is {quorum.ClusterId} (see Test-EtcdClusterHealth); "
+                    + $"if that is the intended cluster, set 'clusterId: {quorum.ClusterId}' in the topology");
         }
 
         return Evaluate(stagingPath, quorum, await ending, await saving, await controlPlane);

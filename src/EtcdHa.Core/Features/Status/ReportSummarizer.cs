@@ -6,8 +6,8 @@ namespace EtcdHa.Core.Features.Status;
 /// <summary>Computes the summary of a report: the key figures and the findings.</summary>
 internal static class ReportSummarizer
 {
-    // A certificate that expires within this number of days is reported as expiring soon. kubeadm's leaf certificates are valid for a year,
-    // and a month is enough time to schedule a renewal.
+    // A certificate that expires within this number of days is reported as expiring soon. 30 days leave enough time to schedule the renewal
+    // of kubeadm's one-year certificates.
     internal const int FewDays = 30;
 
     public static ReportSummary Of(ClusterReport report, ReportMaterial material)
@@ -58,7 +58,7 @@ internal static class ReportSummarizer
 
         if (material.Run is { Outcome: not (EtcdRunOutcome.Completed or EtcdRunOutcome.Unchanged) } run)
         {
-            yield return new(ReportSeverity.Problem, null, $"the outcome of running the plan is {run.Outcome}: {run.Reason}");
+            yield return new(ReportSeverity.Problem, null, $"the plan was run and ended with the outcome {run.Outcome}: {run.Reason}");
         }
 
         if (material.Pending is { IsEmpty: false } pending)
@@ -100,7 +100,8 @@ internal static class ReportSummarizer
 
             if (member.Host.Image is { } image && image != report.Cluster.Image)
             {
-                yield return new(ReportSeverity.Warning, member.Name, $"the manifest uses {image} instead of {report.Cluster.Image}");
+                yield return new(
+                    ReportSeverity.Warning, member.Name, $"the manifest uses the image {image} instead of {report.Cluster.Image}");
             }
         }
 

@@ -21,16 +21,19 @@ internal static class StatusReport
         }, ExitCode(sorted));
     }
 
-    /// <summary>The client URL of the first member. It distinguishes clusters that have the same name.</summary>
+    /// <summary>
+    /// Returns the client URL of the cluster's first member. The status report uses this URL to tell apart clusters that have the same
+    /// name.
+    /// </summary>
     public static string Endpoint(EtcdClusterStatus cluster) => cluster.Topology.Members[0].ClientUrl(cluster.Topology);
 
-    /// <summary>The active alarms. Null if no member could read them.</summary>
+    /// <summary>Returns the cluster's active etcd alarms, or null if the alarms could not be read from any member.</summary>
     public static IReadOnlyList<string>? Alarms(EtcdClusterStatus cluster) => cluster.Alarms.Count > 0
         || cluster.Quorum.Members.Any(m => m is { ServingState: EtcdServingState.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
 
     /// <summary>
-    /// Distinguishes an empty list of status values from an unknown list. Returns null (unknown) if <paramref name="list"/> is empty and no
-    /// member answered the status request. Otherwise, returns the list unchanged.
+    /// Returns a list from a cluster's status, or null if the content of that list is unknown. The content is unknown if the list is empty
+    /// and no member answered the status request.
     /// </summary>
     public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
         => cluster.Versions.Count > 0 || list.Count > 0 ? list : null;
@@ -41,8 +44,9 @@ internal static class StatusReport
             .ThenBy(Endpoint, StringComparer.Ordinal),
     ];
 
-    // Returns the Nagios exit code. A failed member is WARNING, and a lost quorum or a full database is CRITICAL, as in etcd's own alert
-    // rules (contrib/mixin). If no cluster was checked, the result is UNKNOWN, so that a broken monitoring job does not report OK.
+    // Returns the Nagios exit code for the state of the clusters. The code is WARNING if a member has failed, and CRITICAL if the quorum is
+    // lost or a database is full. These severities follow etcd's own alert rules (contrib/mixin in the etcd repository). If no cluster was
+    // checked, the code is UNKNOWN, so that a broken monitoring job does not report OK.
     private static int ExitCode(EtcdClusterStatus[] clusters)
         => clusters.Any(s => s.State == EtcdClusterState.NoQuorum || s.Alarms.Count > 0) ? 2
             : clusters.Length == 0 || clusters.Any(s => s.State == EtcdClusterState.Unknown) ? 3
@@ -103,8 +107,8 @@ internal static class StatusReport
     private static string[] Figure(string label, double? value, string unit = "")
         => value is { } known ? [string.Create(CultureInfo.InvariantCulture, $"{label}={known:0.#}{unit}")] : [];
 
-    // Returns one output line for each distinct entry in the clusters' Notes property. If several clusters have the same entry, its line
-    // says how many.
+    // Returns the notes from the clusters' status as lines of text. A note that applies to several clusters is printed only once, together
+    // with the number of those clusters.
     private static IEnumerable<string> Notes(EtcdClusterStatus[] clusters) => clusters.SelectMany(s => s.Notes).GroupBy(note => note)
         .Select(same => clusters.Length == 1 ? $"Note: {same.Key}" : $"Note for {same.Count()} of {clusters.Length} clusters: {same.Key}");
 

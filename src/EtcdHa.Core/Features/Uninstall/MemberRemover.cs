@@ -8,18 +8,22 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Features.Uninstall;
 
 /// <summary>
-/// Uninstalls a member from its host, even if the member is only partly installed. The etcd manifest is removed first, and the member's
-/// other files are removed after etcd has exited. Removed files are renamed, not deleted.
+/// Uninstalls a member from its host, even if the member is only partly installed. This class first moves the etcd manifest away, which
+/// stops etcd. After etcd has exited, it renames the member's other files. No file is deleted.
 /// </summary>
 internal static class MemberRemover
 {
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Stops etcd on a member's host, and moves the member's files aside.</summary>
+    /// <summary>
+    /// Stops etcd on a member's host, and renames the member's data directory, certificates and kubelet configuration instead of deleting
+    /// them.
+    /// </summary>
     /// <param name="wait">How long to wait for etcd to exit after its manifest is removed.</param>
     /// <param name="onlyData">True to leave the certificates and the kubelet configuration in place, for a member that will start
     /// again.</param>
-    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: the manifest was put back, and nothing else was moved.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdStopTimeout</c>: etcd did not exit in time. The manifest was put back, and no other file
+    /// was moved.</exception>
     public static async Task<EtcdMemberRemoval> RemoveAsync(
         HostSession session, EtcdTopology topology, MemberState state, TimeSpan wait, OperationLog log, CancellationToken cancellationToken,
         bool onlyData = false)
@@ -76,8 +80,8 @@ internal static class MemberRemover
         return Results(answer);
     }
 
-    // Returns the script that moves a member's remaining files aside after etcd has stopped. The script ignores signals, so that it cannot
-    // be interrupted after it has removed the kubelet's drop-in but before it has restarted the kubelet.
+    // Returns the script that renames a member's kubelet files, certificates and data directory after etcd has stopped. The script ignores
+    // signals, because an interruption could leave the kubelet running with the settings of a drop-in that has already been removed.
     private static string RemainingFilesScript(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}
@@ -113,7 +117,8 @@ internal static class MemberRemover
         [
             .. removal.Rows("moved", 2).Select(m => Result("Move aside", m[0], EtcdChange.MovedAside, "now " + m[1])),
             .. removal.Values("removed").Select(path => Result("Remove", path, EtcdChange.Removed, "the host no longer takes backups")),
-            .. removal.Values("restarted").Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the drop-in was removed")),
+            .. removal.Values("restarted")
+                .Select(unit => Result("Restart unit", unit, EtcdChange.Restarted, "the unit's systemd drop-in file was removed")),
         ];
 
         static EtcdStepResult Result(string action, string target, EtcdChange change, string reason)

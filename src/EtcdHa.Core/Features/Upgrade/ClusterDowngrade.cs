@@ -6,14 +6,14 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Features.Upgrade;
 
 /// <summary>
-/// Controls the downgrade feature of etcd 3.6 and later. While it is enabled, the cluster runs at the previous minor version and each
-/// member converts its data, so that the members can be downgraded one at a time. etcd ends the downgrade automatically after the last
-/// member.
+/// Turns the downgrade mode of etcd 3.6 and later on and off. In downgrade mode, etcd lowers its cluster version to the previous etcd minor
+/// version, and each member converts its data to the older format. The members can then be downgraded one at a time. etcd turns downgrade
+/// mode off automatically after the last member has been downgraded.
 /// </summary>
 internal static class ClusterDowngrade
 {
-    // How long to wait for the members to report the new downgrade state. The leader checks the cluster version every 4 s, and each member
-    // checks its storage version every 5 s.
+    // How long to wait for the members to report that etcd's downgrade mode was turned on or off. The change takes several seconds, because
+    // etcd's leader checks the cluster version only every 4 s, and each member checks its storage version only every 5 s.
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(30);
 
     // How long to keep checking the members' status after asking etcd to enable or cancel a downgrade. etcd's reply alone is unreliable. A
@@ -51,8 +51,8 @@ internal static class ClusterDowngrade
                 throw refusal ?? new EtcdClusterException(EtcdError.DowngradeFailed, topology, why) { Subject = topology };
             }
 
-            // Turn on etcd's downgrade mode only if all members respond, because the data format version of an unreachable member is
-            // unknown.
+            // Turn on etcd's downgrade mode only if all members respond. EtcdHa cannot check which storage version the data of an
+            // unreachable member has.
             if (!isDoubtful && !isTaken && endpoint is not null && (target is null || rows.All(r => r.HasQuorum == true)))
             {
                 try
@@ -71,8 +71,8 @@ internal static class ClusterDowngrade
         }
     }
 
-    // Checks whether a member has applied the request to enable a downgrade, or to cancel it if the target version is null. A member that
-    // already runs the target version counts as done, even though it reports no downgrade in progress.
+    // Checks whether a member has applied a request to enable or cancel an etcd downgrade. A null target version means a request to cancel.
+    // A member that already runs the target version counts as done, even though it reports no downgrade in progress.
     private static bool IsDone(EtcdEndpointHealth row, Version? target) => target is null
         ? row.DowngradeTarget is null
         : EtcdImage.MinorOf(row.Version) == target.Minor

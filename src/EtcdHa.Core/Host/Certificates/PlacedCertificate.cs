@@ -7,7 +7,7 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Certificates;
 
 /// <summary>A certificate file on a host or in the staging folder.</summary>
-/// <param name="Pem">The file's certificates, without anything else that the file holds.</param>
+/// <param name="Pem">The PEM certificates in the file. Any other content of the file, such as a private key, is left out.</param>
 /// <param name="WrittenAt">The file's modification time.</param>
 internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
 {
@@ -24,8 +24,8 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     public CertificateDocument? Document => CertificateDocument.TryRead(Pem, out _);
 
     /// <summary>
-    /// Returns a query that reads the named certificates from a directory on a host. The query's result is keyed by kubeadm's base name,
-    /// such as <c>etcd/peer</c>, and omits missing files.
+    /// Returns a query that reads certificate files from a directory on a host. Each name is a relative path without the .crt extension,
+    /// such as <c>etcd/peer</c>. The query's result maps each name to its certificate. Missing files are left out.
     /// </summary>
     public static HostQuery<IReadOnlyDictionary<string, PlacedCertificate>> Query(string directory, IEnumerable<string> names) => new(
         Function.ReplaceLineEndings("\n")
@@ -40,11 +40,11 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();
 
     /// <summary>
-    /// Checks whether this certificate, which was found on a host, is valid and newer than the certificate in the staging folder.
+    /// Checks whether this certificate from a host is valid, and is newer than the corresponding certificate in the staging folder.
     /// </summary>
     /// <param name="staged">The staging folder's certificate.</param>
     /// <param name="ca">The host's CA file.</param>
-    /// <param name="validity">The validity period with which the staging folder's certificate was issued.</param>
+    /// <param name="validity">The configured validity period of the staging folder's certificate.</param>
     /// <param name="now">The current time.</param>
     public bool Supersedes(PlacedCertificate staged, PlacedCertificate ca, TimeSpan validity, DateTimeOffset now)
     {
@@ -55,9 +55,10 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
             return false;
         }
 
-        // Estimate when the staging folder's certificate was issued. Its notBefore field does not help, because kubeadm copies that field
-        // from the CA. There are two estimates, and each can be later than the real time: the file's modification time (if the folder was
-        // copied), and notAfter minus the configured validity period (if that period has since been shortened). Use the earlier estimate.
+        // Estimate when the certificate in the staging folder was issued. The certificate's notBefore field cannot be used, because kubeadm
+        // copies that field from the CA. The first estimate is the file's modification time; this estimate is too late if the folder was
+        // copied. The second estimate is notAfter minus the configured validity period; this estimate is too late if the user shortened
+        // that period afterwards. Use the earlier estimate.
         DateTimeOffset issued = new[] { staged.WrittenAt, other.NotAfter - validity }.Min();
         return own.NotBefore == other.NotBefore ? WrittenAt > issued : own.NotBefore > other.NotBefore;
     }

@@ -1,8 +1,8 @@
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Finds the members that could form a cluster again because their data has the same cluster ID. A member without a write-ahead log is
-/// excluded, because it cannot start with its old identity.
+/// Finds the members whose data directories contain the same cluster ID. If these members are started, they can form that cluster again. A
+/// member without a write-ahead log is excluded, because it cannot start without the member ID and cluster ID from that log.
 /// </summary>
 internal static class DataGroup
 {

@@ -11,7 +11,8 @@ internal static class ImagePuller
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// Returns the digest of an image on a host and the tool that reported it; null if the digest is unknown. Changes nothing.
+    /// Returns the digest of a container image on a host, and the name of the container tool (such as crictl) that reported the digest.
+    /// Returns null if the digest is unknown. Changes nothing on the host.
     /// </summary>
     public static async Task<(string Digest, string Tool)?> DigestAsync(
         HostSession session, string image, KubeletFacts facts, CancellationToken cancellationToken)
@@ -42,8 +43,9 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Returns a script that defines the shell function <c>run</c>, which runs a program from an image with a host folder mounted at
-    /// <c>/restore</c>. Returns null if no tool on the host can run containers.
+    /// Returns a script that defines the shell function <c>run</c>. That function runs a program in a container created from the given
+    /// image. The given host folder is mounted in the container at <c>/restore</c>. This method returns null if no tool on the host can run
+    /// containers.
     /// </summary>
     public static string? RunnerOf(KubeletFacts facts, string image, string folder)
     {
@@ -57,12 +59,12 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Pulls the topology's etcd image and the container runtime's sandbox image, unless they are already present. Uses the tool that
-    /// matches the runtime.
+    /// Pulls the topology's etcd image and the container runtime's sandbox (pause) image on a host, unless the images are already present.
+    /// The tool that pulls the images, such as crictl, depends on the host's container runtime.
     /// </summary>
-    /// <exception cref="EtcdHostException"><c>ImagePullFailed</c>, <c>SandboxImagePullFailed</c>, and the errors of
-    /// <see cref="Choose"/>.</exception>
-    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>.</exception>
+    /// <exception cref="EtcdHostException"><c>ImagePullFailed</c> or <c>SandboxImagePullFailed</c>: an image could not be pulled. The
+    /// errors of <see cref="Choose"/> can also occur.</exception>
+    /// <exception cref="EtcdTimeoutException"><c>RemoteCommandTimeout</c>: a command on the host timed out.</exception>
     public static async Task<EtcdHostImage> PullAsync(
         HostSession session, MemberTarget target, TimeSpan wait, OperationLog log, CancellationToken cancellationToken)
     {
@@ -115,8 +117,8 @@ internal static class ImagePuller
     }
 
     /// <summary>
-    /// Returns the container runtime's sandbox (pause) image; null if it is unknown. Docker Engine leaves the choice to the kubelet, so for
-    /// Docker the result is the pause image in kubeadm's image list.
+    /// Returns the container runtime's sandbox (pause) image, or null if the image is unknown. With Docker Engine, the kubelet chooses the
+    /// sandbox image. For Docker, this method therefore returns the pause image from kubeadm's image list.
     /// </summary>
     public static string? SandboxImage(ObservedRuntime runtime, EtcdTopology topology) => runtime.SandboxImage
         ?? (runtime.Runtime == EtcdContainerRuntime.Docker
@@ -153,9 +155,9 @@ internal static class ImagePuller
     {
         string? mirror = runtime?.InlineMirrors?.Split(' ').FirstOrDefault(name => name == "*" || name == ImageTool.RegistryOf(image));
         return !tool.IgnoresRuntimeSettings ? ""
-            : ". ctr uses neither containerd's registry credentials nor its proxy."
-                + (mirror is null ? "" : $" It also ignores registry.mirrors.\"{mirror}\" in containerd's configuration.")
-                + " Install crictl on the host to pull with all of containerd's settings.";
+            : ". The ctr tool does not use containerd's registry credentials or proxy settings."
+                + (mirror is null ? "" : $" The ctr tool also ignores registry.mirrors.\"{mirror}\" in containerd's configuration.")
+                + " Install crictl on the host, so that images are pulled with all of containerd's settings.";
     }
 
     // Returns a script that chooses which directory of registry settings to pass to ctr. containerd's config_path can list several such

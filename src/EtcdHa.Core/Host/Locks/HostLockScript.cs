@@ -5,11 +5,11 @@ namespace EtcdHa.Core.Host.Locks;
 /// <summary>
 /// <para>The shell scripts that manage a host's lock file and journal file. The scripts run as root. Both files consist of lines with
 /// fields separated by '|'.</para>
-/// <para>The lock file is in /run, so a reboot removes it. It records which EtcdHa command holds the lock, and when that command last
-/// renewed it. Scripts use flock to modify the lock file one at a time.</para>
-/// <para>A script that changes the host holds a flock on a second file until it exits. No other command can take over the lock during that
-/// time, even if the workstation that started the script has disconnected.</para>
-/// <para>The journal file is on disk. Each update replaces it atomically and syncs it.</para>
+/// <para>The lock file records which EtcdHa command has locked the host, and when that command last renewed the lock. The lock file is in
+/// /run, so a reboot removes it. Scripts use flock(1) so that only one script at a time modifies the lock file.</para>
+/// <para>While a script is changing the host, the script also holds a flock on a separate file. No other command can lock the host until
+/// that script exits, even if the workstation that started the script has disconnected.</para>
+/// <para>The journal file survives a reboot. Each update replaces the journal file atomically and flushes it to disk.</para>
 /// </summary>
 internal static class HostLockScript
 {
@@ -29,14 +29,14 @@ internal static class HostLockScript
     public const int NoFlock = 94;
 
     /// <summary>
-    /// The marker line that is printed after the host's lock is acquired, just before the script that changes the host starts. All output
-    /// after the marker comes from that script.
+    /// A marker line in the output of a remote script that changes the host. The marker is printed after the host's lock is acquired. It
+    /// separates the output of the locking code from the output of the actual change.
     /// </summary>
     public const string StartMarker = "begun|";
 
     /// <summary>
-    /// The script that is added to every host query. It prints the host's change counter, which increases whenever EtcdHa changes the host.
-    /// If an EtcdHa command has started on the host but not finished, the script also prints the ID of that command's execution.
+    /// The script that is added to every query of a host. The script prints the host's change counter, a number that increases whenever
+    /// EtcdHa changes the host. If the host's journal shows an unfinished EtcdHa command, the script also prints that command's ID.
     /// </summary>
     public const string ChangeCounterQuery = Changes + """
         changes; printf 'changes|%s\n' "$changes"
@@ -61,9 +61,9 @@ internal static class HostLockScript
     // They therefore avoid flock -w, which BusyBox does not support.
     private static string Functions => Changes + ShellScript.Load("lock-functions.sh");
 
-    // The script that acquires the host's lock. If an earlier EtcdHa command was interrupted on the host, this script also deletes the
-    // temporary files that it left behind. The host's journal lists their directories. Deleting the files is safe, because no script of the
-    // interrupted command is still running.
+    // The script that acquires the host's lock. If an earlier EtcdHa command was interrupted on the host, this script also deletes that
+    // command's temporary files. The host's journal lists the directories that contain those files. Deleting the files is safe, because no
+    // script of the interrupted command is still running.
     private static string Begin => ShellScript.Load("lock-acquire.sh");
 
     // The shell code that is appended to every script that changes the host. It writes the script's exit code to the host's journal. If the
@@ -87,20 +87,23 @@ internal static class HostLockScript
         => Variables(run, isHeld, null) + Functions + Begin + AddRun + $"echo '{StartMarker}'\n";
 
     /// <summary>
-    /// Adds locking and journaling to a script that changes the host. The returned script runs while it holds the host's lock, and records
-    /// its start and end in the journal.
+    /// Adds locking and journaling to a script that changes the host. The returned script holds the host's lock while it runs, and records
+    /// Adds locking and journaling to a script that changes the host. The returned script holds the host's lock while it runs, and records
+    /// its start and end in the host's journal.
     /// </summary>
-    /// <param name="isHeld">Whether this command has already acquired the lock. If so, the script fails unless the command still holds
-    /// it.</param>
-    /// <param name="seen">The host's change counter at the time when this command inspected the host; null to skip the check for changes by
-    /// other commands.</param>
-    /// <param name="stages">The directories in which a power failure could leave the script's temporary files.</param>
+    /// <param name="isHeld">Whether the current EtcdHa command acquired the host's lock earlier. If true, the script fails if the command
+    /// no longer holds the lock.</param>
+    /// <param name="seen">The value that the host's change counter had when the current command inspected the host. The script compares
+    /// this value with the current counter, to detect changes by other commands. Pass null to skip the comparison.</param>
+    /// <param name="stages">The directories in which the script creates temporary files. A power failure could leave those files
+    /// behind.</param>
     public static string Wrap(HostRun run, bool isHeld, string? seen, string step, IEnumerable<string> stages, string text)
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
 
-        // The outer shell ignores signals, so that it keeps its file lock (flock) until the script that it wraps has exited. If a signal
-        // ended the outer shell early, another EtcdHa command could lock the host while the wrapped script is still running.
+        // The script that changes the host runs in a subshell. The parent shell ignores signals, so it keeps its file lock (flock) until
+        // the subshell has exited. If a signal could end the parent shell early, another EtcdHa command could lock the host while the
+        // subshell is still changing it.
         return Variables(run, isHeld, seen) + Functions + Begin + $$"""
             count
             { [ -f "$journal" ] || who; {{string.Concat(staged)}}printf 'step|%s|%s\n' "$clock" {{Quote(step)}}; } | write_journal
@@ -125,9 +128,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// Returns a script that releases the host's lock. Before releasing the lock, the script waits until every other script that this
-    /// EtcdHa command started on the host has exited. It also archives the host's journal, unless the last of those scripts was
-    /// interrupted.
+    /// Returns a script that releases the host's lock. If the current EtcdHa command is still changing the host, the script first waits for
+    /// that change to end. The script also archives the host's journal, unless the journal shows that the last change was interrupted.
     /// </summary>
     public static string Release(HostRun run) => Variables(run, true, null) + $"failed={(run.HasFailed ? 1 : "")}\n" + Functions + """
         exec 8>>/run/etcdha/step
@@ -143,8 +145,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// The script that forcibly removes the host's lock and prints who held it. If the lock's holder still has a script running on the
-    /// host, this script waits up to ten seconds for that script to exit, and fails if it does not.
+    /// The script that forcibly removes the host's lock and prints who held it. The command that holds the lock may still be changing the
+    /// host. In that case, the script waits up to ten seconds for the change to end, and fails if the change is still running.
     /// </summary>
     public static string Break => Functions + """
         [ -e "$lock" ] || exit 0

@@ -2,8 +2,9 @@ namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
 /// The formats of the etcd manifest that kubeadm has generated over time, oldest first. Each format is named after the kubeadm version that
-/// introduced it. Sources: kubeadm's phases/etcd/local.go and util/staticpod/utils.go, the kubernetes/kubernetes pull requests cited below,
-/// and manifests from real clusters with Kubernetes 1.14.0, 1.16, 1.17, 1.19, 1.21.0, 1.22 to 1.24, 1.29.0 and 1.30.14.
+/// introduced it. The formats are taken from kubeadm's source code (phases/etcd/local.go and util/staticpod/utils.go) and from the
+/// kubernetes/kubernetes pull requests cited below. Manifests from real clusters are a further source (Kubernetes 1.14.0, 1.16, 1.17, 1.19,
+/// 1.21.0, 1.22 to 1.24, 1.29.0 and 1.30.14).
 /// </summary>
 internal static class EtcdManifestShapes
 {
@@ -27,7 +28,8 @@ internal static class EtcdManifestShapes
     public static EtcdManifestShape V1_20_8 { get; } = V1_20 with { RequestsEphemeralStorage = false };
 
     /// <summary>
-    /// The manifest of kubeadm 1.22, which adds the seccomp profile and has no ephemeral storage request (#100234, #102673).
+    /// The etcd manifest format of kubeadm 1.22. This format adds the seccomp profile and has no ephemeral storage request (Kubernetes pull
+    /// requests #100234 and #102673).
     /// </summary>
     public static EtcdManifestShape V1_22 { get; } = V1_20_8 with { SetsSeccompProfile = true };
 
@@ -57,14 +59,18 @@ internal static class EtcdManifestShapes
     public static EtcdManifestShape V1_31 { get; } =
         V1_25_12 with { LivenessPath = "/livez", ReadinessPath = "/readyz", StartupPath = "/readyz" };
 
-    /// <summary>The manifest of kubeadm 1.32.12 (#135850) and 1.33.8 (#135851), which no longer sorts extra arguments (#135400).</summary>
+    /// <summary>
+    /// The etcd manifest format of kubeadm 1.32.12 and 1.33.8. These versions no longer sort the extra etcd arguments (Kubernetes pull
+    /// requests #135400, #135850 and #135851).
+    /// </summary>
     public static EtcdManifestShape V1_32_12 { get; } = V1_31 with { SortsExtraArgs = false };
 
     /// <summary>The manifest of kubeadm 1.34, which names the probe port and omits creationTimestamp (#132776, #132838).</summary>
     public static EtcdManifestShape V1_34 { get; } = V1_31 with { NamesProbePort = true };
 
     /// <summary>
-    /// The manifest of kubeadm 1.34.4 (#135852), 1.35.1 (#135853) and 1.36, which no longer sorts extra arguments (#135400).
+    /// The etcd manifest format of kubeadm 1.34.4, 1.35.1 and 1.36. These versions no longer sort the extra etcd arguments (Kubernetes pull
+    /// requests #135400, #135852 and #135853).
     /// </summary>
     public static EtcdManifestShape V1_34_4 { get; } = V1_34 with { SortsExtraArgs = false };
 }

@@ -18,7 +18,7 @@ internal static class EtcdUpgrade
     /// </summary>
     public const int LastWithV2Store = 5;
 
-    /// <summary>The argument that lets etcd 3.6 start even if the data contains v2 keys.</summary>
+    /// <summary>The etcd flag that lets etcd 3.6 start even if its data contains keys written through the etcd v2 API.</summary>
     public const string V2StoreWaiver = "--v2-deprecation=write-only-skip-check";
 
     /// <summary>The first etcd version whose etcdutl can check the data for keys written through the etcd v2 API.</summary>
@@ -33,8 +33,9 @@ internal static class EtcdUpgrade
     ]);
 
     /// <summary>
-    /// Returns the shortest upgrade path: the versions that all members must run in turn, ending with the desired version. Each
-    /// intermediate version is the newest patch release that kubeadm installs, unless etcd requires a newer patch release.
+    /// Returns the shortest upgrade path: the etcd versions that all members must run in turn, ending with the desired version. For each
+    /// intermediate minor version of etcd, the path uses the newest patch release that kubeadm installs. If etcd requires an even newer
+    /// patch release for the next upgrade, the path uses that release instead.
     /// </summary>
     /// <param name="oldest">The oldest etcd version that a member runs.</param>
     /// <param name="desired">The desired etcd version. Its minor version must not be older than that of <paramref name="oldest"/>.</param>

@@ -10,15 +10,18 @@ namespace EtcdHa.Core.Spec.Topology;
 internal static partial class ArgumentRules
 {
     private const string AddressAndPorts = "Set the member's Address, ClientPort and PeerPort instead.";
-    private const string Certificates = "Set CertificatesDirectory. The file names in that directory are fixed by kubeadm.";
+    private const string Certificates = "Set CertificatesDirectory instead. The files in that directory must have kubeadm's file names.";
 
-    /// <summary>The flags that cannot be extra arguments, each with the reason or the setting to use instead.</summary>
+    /// <summary>
+    /// The etcd flags that users may not set as extra arguments. Each flag maps to a message that explains why, or that names the topology
+    /// setting to use instead.
+    /// </summary>
     private static readonly Dictionary<string, string> Owned = new(StringComparer.Ordinal)
     {
         ["name"] = "Set the member's Name.",
         ["data-dir"] = "Set DataDirectory.",
         ["initial-cluster"] = "The flag is generated from Members.",
-        ["initial-cluster-state"] = "The flag is set automatically: 'new' before the cluster is bootstrapped, and 'existing' afterward.",
+        ["initial-cluster-state"] = "EtcdHa sets this flag to 'new' before the cluster is bootstrapped, and to 'existing' afterward.",
         [MemberArguments.InitialClusterToken] = "Set InitialClusterToken.",
         ["listen-peer-urls"] = AddressAndPorts,
         ["listen-client-urls"] = AddressAndPorts,
@@ -33,8 +36,8 @@ internal static partial class ArgumentRules
         ["client-cert-auth"] = "Clients must present a certificate, because etcd has no other access control.",
         ["peer-client-cert-auth"] = "Peers must present a certificate, because etcd has no other access control.",
         ["config-file"] = "etcd ignores all flags when it has a configuration file. Pass the settings as extra arguments.",
-        ["discovery"] = "Discovery is not used. List the members in Members.",
-        ["discovery-srv"] = "Discovery is not used. List the members in Members.",
+        ["discovery"] = "EtcdHa does not use etcd's discovery. List the members in the topology's Members setting.",
+        ["discovery-srv"] = "EtcdHa does not use etcd's discovery. List the members in the topology's Members setting.",
         ["force-new-cluster"] = "With this flag, each member would form its own single-member cluster whenever it starts.",
     };
 
@@ -42,8 +45,8 @@ internal static partial class ArgumentRules
     public static bool IsOwned(string flag) => Owned.ContainsKey(flag);
 
     /// <summary>
-    /// Validates the cluster-wide extra arguments and environment variables. For each member with its own arguments or variables, also
-    /// validates the combined settings.
+    /// Validates the extra etcd arguments and environment variables that the topology sets for all members. If a member also has its own
+    /// arguments or variables, they are validated together with the topology's.
     /// </summary>
     public static void Check(EtcdTopology topology, List<string> warnings)
     {
@@ -67,7 +70,8 @@ internal static partial class ArgumentRules
     }
 
     /// <summary>
-    /// Validates a member's own extra arguments and environment variables, as far as that is possible without the topology.
+    /// Validates the extra etcd arguments and environment variables that are set on a single member. Checks that need the topology are
+    /// skipped.
     /// </summary>
     public static void Check(EtcdMember member) => OfMember(member, () =>
     {
@@ -97,7 +101,8 @@ internal static partial class ArgumentRules
             CheckPath(argument, topology);
         }
 
-        // Check each ETCD_* variable like the flag that it stands for.
+        // Convert each ETCD_* environment variable to the equivalent etcd flag, so that the variable is validated by the same rules as the
+        // flag.
         EtcdTopology flags = topology with
         {
             ExtraArgs =
@@ -128,8 +133,8 @@ internal static partial class ArgumentRules
         }
     }
 
-    // Checks whether an extra etcd argument only repeats the value that kubeadm writes for that flag anyway. Such an argument is allowed,
-    // because hand-written kubeadm configurations often repeat these values.
+    // Checks whether an extra etcd argument sets a flag to the same value that kubeadm would write to the manifest by default. Such a
+    // redundant argument is allowed, because hand-written kubeadm configurations often contain one.
     private static bool MatchesManifestDefault(EtcdNameValue argument, EtcdTopology topology)
         => ManifestDefault(argument.Name, topology) is { } value && argument.Value == value;
 
@@ -201,7 +206,8 @@ internal static partial class ArgumentRules
             return;
         }
 
-        string? reason = variable.Value.Length > 0 ? $"the variable has both a field path and the value '{variable.Value}'"
+        string? reason = variable.Value.Length > 0
+            ? $"the environment variable has both a pod field path and the literal value '{variable.Value}'"
             : FieldPath().IsMatch(path) ? null
             : $"'{path}' is not a pod field that the kubelet supports";
         if (reason is not null)
@@ -214,16 +220,16 @@ internal static partial class ArgumentRules
     private static IEnumerable<string> ReplaceableFlags(EtcdTopology topology) => VersionGate.FlagsOf(topology).Append("snapshot-count");
 
     // Checks whether a value has a character that cannot be passed to etcd. Process arguments cannot contain NUL, and UTF-8 cannot encode
-    // an unpaired surrogate. kubeadm cannot write U+007F to U+009F, U+FFFE or U+FFFF to a manifest: go-yaml turns U+0085 into a space, and
-    // rejects the rest ("control characters are not allowed").
+    // an unpaired surrogate. In addition, kubeadm's YAML library cannot write U+007F to U+009F, U+FFFE or U+FFFF to a manifest. The library
+    // turns U+0085 into a space, and rejects the other characters with the error "control characters are not allowed".
     private static bool HasBadCharacter(string? value) =>
         value is null || value.EnumerateRunes().Any(r => r.Value is 0 or (>= 0x7F and <= 0x9F) or (>= 0xFFFD and <= 0xFFFF));
 
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]*\z", RegexOptions.CultureInvariant)]
     private static partial Regex FlagName();
 
-    // Matches the fieldRef paths that Kubernetes accepts (pkg/apis/core/validation): validEnvDownwardAPIFieldPathExpressions, and a label
-    // or annotation by key.
+    // Matches the paths that Kubernetes accepts in the fieldRef of an environment variable (pkg/apis/core/validation). These are the pod
+    // fields listed in validEnvDownwardAPIFieldPathExpressions, and references to one label or annotation, such as metadata.labels['app'].
     [GeneratedRegex(
         @"\A(metadata\.(name|namespace|uid|(labels|annotations)\['[^'\r\n]+'\])|spec\.(nodeName|serviceAccountName)"
             + @"|status\.(hostIP|hostIPs|podIP|podIPs))\z",

@@ -4,7 +4,8 @@ using EtcdHa.Core.Spec.Releases;
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Warns about extra argument values that kubeadm and the topology accept, but that etcd rejects or interprets unexpectedly.
+/// Checks the values of the extra etcd arguments in a topology. Warns about values that kubeadm accepts, but that etcd rejects or
+/// interprets unexpectedly.
 /// </summary>
 internal static class ArgumentValues
 {
@@ -12,8 +13,8 @@ internal static class ArgumentValues
     private const string Election = "election-timeout";
 
     /// <summary>
-    /// Maps etcd's integer flags to their smallest sensible positive value. Other values are not too small: 0 selects etcd's default, and a
-    /// negative quota-backend-bytes disables the quota.
+    /// The smallest sensible positive value of each integer flag of etcd. Zero and negative values do not count as too small, because they
+    /// have special meanings: 0 selects etcd's default, and a negative quota-backend-bytes disables the quota.
     /// </summary>
     private static readonly Dictionary<string, long> Numbers = new(StringComparer.Ordinal)
     {
@@ -34,7 +35,7 @@ internal static class ArgumentValues
     [
         .. topology.ExtraArgs.Where(IsInvalidNumber).Select(a => string.Create(
             CultureInfo.InvariantCulture,
-            $"{a}: etcd requires an integer of at least {Numbers[a.Name]}. Specify bytes or milliseconds without a unit.")),
+            $"The argument {a} must be an integer of at least {Numbers[a.Name]}. Specify bytes or milliseconds without a unit.")),
         .. Elections(topology),
         .. Repeats(topology),
         .. TlsVersion(topology),
@@ -46,7 +47,7 @@ internal static class ArgumentValues
     public static IEnumerable<string> TimerMismatchWarnings(EtcdTopology topology)
         => from timer in new[] { Heartbeat, Election }
            where topology.Members.DistinctBy(m => m.ExtraValue(topology, timer)).Count() > 1
-           select $"{timer} is not the same on all members. Different values can disrupt leader elections.";
+           select $"The etcd argument {timer} is not the same on all members. Different values can disrupt leader elections.";
 
     // Checks whether an integer etcd flag has a value that is not a number or is too small. etcd exits if the value is not a number. A
     // small value can make etcd unusable: for example, with a quota-backend-bytes of a few bytes, etcd rejects every write.
@@ -72,8 +73,8 @@ internal static class ArgumentValues
     {
         if (topology.ExtraArgs.LastOrDefault(a => a.Name == "tls-min-version")?.Value == "TLS1.3")
         {
-            yield return "tls-min-version=TLS1.3: EtcdHa cannot connect to etcd from Windows 10, Windows Server 2019 and earlier, or "
-                + "macOS, even with -ThroughSsh. PowerShell supports only TLS 1.2 there.";
+            yield return "With tls-min-version=TLS1.3, EtcdHa cannot connect to etcd from Windows 10, Windows Server 2019 and earlier, or "
+                + "macOS, even with -ThroughSsh. PowerShell supports only TLS 1.2 on those systems.";
         }
     }
 
@@ -82,9 +83,9 @@ internal static class ArgumentValues
             ? number
             : null;
 
-    // Returns warnings for etcd flags that the topology's extra arguments set more than once. etcd uses only the last value of such a flag,
-    // except for feature-gates, whose values are merged (etcd: pkg/featuregate). Some kubeadm versions sort the values, so the last value
-    // in the manifest may not be the last value in the topology.
+    // Returns a warning for each etcd flag that appears more than once in the topology's extra arguments. etcd uses only the last value of
+    // a repeated flag. The exception is feature-gates, whose values etcd merges (see pkg/featuregate in etcd). Some kubeadm versions sort
+    // the values when they write the manifest, so etcd may not use the value that comes last in the topology.
     private static IEnumerable<string> Repeats(EtcdTopology topology)
     {
         bool areSorted = VersionGate.ShapeOf(topology).SortsExtraArgs;
@@ -95,7 +96,7 @@ internal static class ArgumentValues
             if (others.Length > 0 && flag.Key != EtcdFlags.FeatureGates)
             {
                 string why = areSorted ? $", because kubeadm {topology.KubernetesVersion} sorts the values of a repeated argument" : "";
-                yield return $"{flag.Key} is set more than once. etcd uses '{taken}'{why}. Ignored values: {others}.";
+                yield return $"The argument {flag.Key} is set more than once. etcd uses '{taken}'{why}. Ignored values: {others}.";
             }
         }
     }

@@ -6,15 +6,19 @@ namespace EtcdHa.Core.Spec.Topology;
 /// data directory can then join the new cluster.
 /// </summary>
 /// <remarks>
-/// This was tested by rebuilding a three-member cluster in which one host kept its old data. With the default token, 6 of 12 rebuilds
-/// formed no cluster, and at least 3 served the old data. With a unique token, all 8 rebuilds rejected the member with the old data.
+/// In an experiment, a three-member cluster was rebuilt repeatedly while one host kept its old data. With the default token, 6 of 12
+/// attempts failed to form a cluster, and at least 3 attempts produced a cluster that served the old data. With a unique token, the new
+/// cluster rejected the member with the old data in all 8 attempts.
 /// </remarks>
 internal static class InitialClusterToken
 {
     private const int RandomBytes = 16;
 
-    /// <summary>Returns a new token: <c>etcd-cluster-</c> followed by 32 hexadecimal digits.</summary>
-    /// <param name="randomBytes">Returns the requested number of random bytes. 128 bits make a collision practically impossible.</param>
+    /// <summary>
+    /// Returns a new initial-cluster-token: <c>etcd-cluster-</c> followed by 32 random hexadecimal digits. These 128 random bits make it
+    /// practically impossible for two clusters to get the same token.
+    /// </summary>
+    /// <param name="randomBytes">A function that returns the requested number of random bytes.</param>
     public static string New(Func<int, byte[]> randomBytes)
         => "etcd-cluster-" + Convert.ToHexString(randomBytes(RandomBytes)).ToLowerInvariant();
 }

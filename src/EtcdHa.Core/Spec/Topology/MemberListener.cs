@@ -2,8 +2,8 @@ using EtcdHa.Core.Spec.Releases;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>An address and port a member listens on.</summary>
-/// <param name="Use"><c>client</c>, <c>peer</c>, <c>metrics</c> or <c>HTTP</c>.</param>
+/// <summary>An IP address and port on which an etcd member listens.</summary>
+/// <param name="Use">The kind of traffic that the listener serves: <c>client</c>, <c>peer</c>, <c>metrics</c> or <c>HTTP</c>.</param>
 /// <param name="Flag">The etcd flag that configures the listener.</param>
 /// <param name="Host">An IP address in canonical form.</param>
 internal sealed record MemberListener(string Use, string Flag, string Host, int Port)
@@ -39,8 +39,8 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
            select (flag, url.Trim());
 
     /// <summary>
-    /// Returns the address and port that etcd listens on for a listen URL. Returns null if etcd would reject the URL, for example because
-    /// the URL has a path, or has a DNS name other than localhost.
+    /// Parses one of etcd's listen URLs into an IP address and a port. Returns null if etcd would reject the URL. For example, etcd rejects
+    /// a listen URL that has a path, or that has a DNS name other than localhost.
     /// </summary>
     public static MemberListener? Of(string flag, string url)
         => MemberUrl.Parse(url) is { } parsed && !url.EndsWith('/') && (parsed.IsAddress || parsed.Host == "localhost")

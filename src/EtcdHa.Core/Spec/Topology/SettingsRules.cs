@@ -8,7 +8,10 @@ namespace EtcdHa.Core.Spec.Topology;
 /// <summary>Validates the cluster-wide settings: versions, image, paths, certificates and SSH.</summary>
 internal static partial class SettingsRules
 {
-    /// <summary>Normalizes the version (leading v) and the paths (no trailing slash). Throws if any of them is invalid.</summary>
+    /// <summary>
+    /// Normalizes a topology: the Kubernetes version gets a leading <c>v</c>, and directory paths lose any trailing slash. Throws if the
+    /// version or a path is invalid.
+    /// </summary>
     public static EtcdTopology Canonical(EtcdTopology topology) => topology with
     {
         KubernetesVersion = KubernetesVersion.Parse(topology.KubernetesVersion).ToString(),
@@ -65,8 +68,8 @@ internal static partial class SettingsRules
         if (KubernetesReleases.All[^1] is var newest && release.Minor > newest.Minor)
         {
             warnings.Add(
-                $"Kubernetes {version} is newer than this module. The etcd manifest, etcd flags and kubeadm API are assumed to match "
-                + $"Kubernetes {newest}.");
+                $"Kubernetes {version} is newer than any version that EtcdHa knows. EtcdHa assumes that the etcd manifest, etcd flags "
+                + $"and kubeadm API are the same as in Kubernetes {newest}.");
         }
         else if (version.Patch > release.CheckedPatch)
         {
@@ -91,8 +94,9 @@ internal static partial class SettingsRules
 
     private static void CheckPaths(EtcdTopology topology)
     {
-        // None of these three directories may be inside another. The etcd pod mounts the etcd subfolder of the certificates directory as
-        // its own volume, and the kubelet tries to run every file in the manifest directory.
+        // None of the three directories below may be inside another. The data directory and the certificates directory must be separate,
+        // because the etcd pod mounts the data and the etcd certificates as separate volumes. The manifest directory must be separate,
+        // because the kubelet treats every file in it as a pod manifest.
         (string What, string Path)[] directories =
         [
             ("data directory", topology.DataDirectory),
@@ -138,8 +142,9 @@ internal static partial class SettingsRules
         if (topology.CertificateValidity > defaults.CertificateValidity || topology.CaCertificateValidity > defaults.CaCertificateValidity)
         {
             warnings.Add(
-                $"Certificates are valid longer than kubeadm recommends: {GoDuration.Format(defaults.CertificateValidity)} for leaf "
-                + $"certificates, {GoDuration.Format(defaults.CaCertificateValidity)} for the CA.");
+                "The certificate validity is longer than kubeadm recommends. The recommended maximum is "
+                + $"{GoDuration.Format(defaults.CertificateValidity)} for leaf certificates and "
+                + $"{GoDuration.Format(defaults.CaCertificateValidity)} for the CA.");
         }
     }
 
@@ -148,7 +153,7 @@ internal static partial class SettingsRules
     private static void CheckHealthCheckTimeout(TimeSpan timeout)
     {
         string? reason = timeout <= TimeSpan.Zero ? "zero or negative, so etcd's startup probe would allow etcd no time to start"
-            : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "so long that the failureThreshold of etcd's startup probe would overflow"
+            : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "too long: the failureThreshold of etcd's startup probe would overflow"
             : null;
         if (reason is not null)
         {

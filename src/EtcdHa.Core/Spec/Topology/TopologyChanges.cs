@@ -1,14 +1,14 @@
 namespace EtcdHa.Core.Spec.Topology;
 
 /// <summary>
-/// Applies the result of a command to the topology in the user's file. Each method copies only the fields that the command is responsible
-/// for.
+/// Updates the topology in the user's topology file after a command has changed the cluster. Each method handles one kind of command, and
+/// updates only the topology fields that this kind of command changes.
 /// </summary>
 internal static class TopologyChanges
 {
     /// <summary>
-    /// Returns the user's topology, updated after a membership change. Only the changed member, the cluster ID, the initial-cluster-token
-    /// and the host of the CA key are updated.
+    /// Returns the user's topology, updated after a membership change. Only four things are updated: the entry of the changed member, the
+    /// cluster ID, the initial-cluster-token, and the setting that names the host that stores the CA key.
     /// </summary>
     /// <param name="file">The topology as stored in the user's topology file.</param>
     /// <param name="desired">The topology after the membership change, which supplies the new values.</param>
@@ -23,7 +23,8 @@ internal static class TopologyChanges
             ClusterId = desired.ClusterId ?? file.ClusterId,
             CaKeyHost = desired.CaKeyHost ?? file.CaKeyHost,
 
-            // If the topology file has no initial-cluster-token, do not add one. The generated token is stored in the staging folder.
+            // If the user's topology file leaves the initial-cluster-token to be generated, do not write the token to that file. A
+            // generated token is stored in the staging folder instead.
             InitialClusterToken = file is { InitialClusterToken: null, IsTokenGenerated: true } ? null : desired.InitialClusterToken,
             Members = !desired.Members.Any(m => m.Name == changed.Name) ? [.. file.Members.Where(m => m.Name != changed.Name)]
                 : now is null ? [.. file.Members, changed]

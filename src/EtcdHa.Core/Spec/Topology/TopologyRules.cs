@@ -8,8 +8,9 @@ namespace EtcdHa.Core.Spec.Topology;
 internal sealed record ValidatedTopology(EtcdTopology Topology, IReadOnlyList<string> Warnings);
 
 /// <summary>
-/// Validates a topology, so that kubeadm accepts its configuration, etcd starts with its manifest and the members can reach each other. It
-/// also rejects settings that kubeadm accepts but that fail later, such as expired certificates or paths outside the pod's volumes.
+/// Validates a topology. The rules ensure that kubeadm accepts the generated configuration, that etcd starts with the generated manifest,
+/// and that the members can reach each other. The rules are stricter than kubeadm's own validation. They also reject settings that would
+/// cause a failure later, such as a path outside the etcd pod's volumes.
 /// </summary>
 internal static partial class TopologyRules
 {
@@ -17,8 +18,8 @@ internal static partial class TopologyRules
     private const int MaxAdvisedMembers = 7;
 
     /// <summary>Validates and normalizes a topology.</summary>
-    /// <exception cref="EtcdTopologyException">The topology violates a rule. Each rule has its own error ID. The error's subject is the
-    /// member's name or the invalid value.</exception>
+    /// <exception cref="EtcdTopologyException">The topology violates a validation rule. Each rule has its own error ID. The exception's
+    /// Subject property is the name of the invalid member, or the invalid value.</exception>
     public static ValidatedTopology Validate(EtcdTopology topology)
     {
         if (topology.Members.Count == 0)
@@ -48,8 +49,10 @@ internal static partial class TopologyRules
         return new(canonical, warnings);
     }
 
-    /// <summary>Validates a member without its topology, and normalizes its addresses.</summary>
-    /// <exception cref="EtcdTopologyException">The member violates a rule. The error's subject is the member's name.</exception>
+    /// <summary>
+    /// Validates a single member and normalizes its addresses. Checks that need the rest of the topology are not run.
+    /// </summary>
+    /// <exception cref="EtcdTopologyException">A setting is invalid. The exception's Subject property is the member's name.</exception>
     public static EtcdMember ValidateMember(EtcdMember member)
     {
         KubeletFields.Check(member.Kubelet);
@@ -66,7 +69,7 @@ internal static partial class TopologyRules
 
     private static void CheckToken(EtcdTopology topology, List<string> warnings)
     {
-        // Warn if the topology has no initial-cluster-token, unless a token will be generated later (IsTokenGenerated).
+        // Warn if the topology has no initial-cluster-token. No warning is needed if EtcdHa will generate the token later.
         if (topology.InitialClusterToken is null)
         {
             if (!topology.IsTokenGenerated)
@@ -93,7 +96,7 @@ internal static partial class TopologyRules
         if (members > MaxAdvisedMembers)
         {
             warnings.Add(
-                $"The cluster has {members} members, but etcd recommends at most {MaxAdvisedMembers}. Each write waits for "
+                $"The cluster has {members} members, but etcd recommends at most {MaxAdvisedMembers}. Each write must be acknowledged by "
                 + $"{(members / 2) + 1} members.");
         }
 

@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace EtcdHa.Core.Spec.Yaml;
 
 /// <summary>
-/// Recognizes numbers as go-yaml v2's <c>resolve</c> does: a number is any text that Go's <c>strconv</c> parses without an error. An
-/// integer that exceeds 64 bits, or a float that overflows, is a string.
+/// Decides whether a YAML scalar is a number, in the same way as the <c>resolve</c> function of the go-yaml v2 library. A scalar is a
+/// number if Go's <c>strconv</c> package can parse it. An integer that exceeds 64 bits, or a float that overflows, counts as a string.
 /// </summary>
 internal static partial class YamlNumber
 {
@@ -27,7 +27,8 @@ internal static partial class YamlNumber
     }
 
     // Checks whether a YAML scalar is a hexadecimal (0x), octal (0o) or binary (0b) integer. The value must fit in 64 bits, or in 63 bits
-    // if it has a sign. As in the go-yaml library, the sign of a binary integer may also follow the 0b prefix.
+    // if it has a plus or minus sign. A binary integer may also have its sign after the prefix, as in 0b-101, because the go-yaml library
+    // accepts that form.
     private static bool IsPrefixedInteger(string plain)
     {
         Match match = PrefixedInteger().Match(plain);

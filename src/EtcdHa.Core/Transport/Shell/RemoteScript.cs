@@ -20,12 +20,12 @@ internal sealed record RemoteScript(string Step, string Text)
     public IReadOnlyList<ReadOnlyMemory<byte>> Inputs { get; init; } = [];
 
     /// <summary>
-    /// Whether a program in the script reads the script's input data (<see cref="Inputs"/>) directly from file descriptor 3. If true, the
-    /// remote shell is not reused for another script, because the program might consume that script's input too.
+    /// Whether the script starts a program that reads <see cref="Inputs"/> directly from file descriptor 3. If true, the script gets its
+    /// own remote shell. In a shared shell, the program might also consume input that is meant for the next script.
     /// </summary>
     public bool ReadsInputItself { get; init; }
 
-    /// <summary>The time limit, from sending the request to receiving the last byte of output.</summary>
+    /// <summary>The script's timeout, measured from sending the script to the host until the last byte of its output arrives.</summary>
     public TimeSpan Timeout { get; init; } = DefaultTimeout;
 
     /// <summary>

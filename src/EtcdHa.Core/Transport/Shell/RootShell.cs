@@ -4,9 +4,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// A root shell on a host that is reused for several scripts. Reuse saves time, because starting an SSH channel, a login shell and sudo
-/// takes longer than running most scripts. The shell exits when it has been idle for one second, or when a script is cancelled. The shell
-/// accepts new scripts only in the first five seconds after it starts.
+/// A root shell that stays open on a host to run several scripts. Reusing the shell saves time, because most scripts take less time than
+/// starting an SSH channel, a login shell and sudo. The shell exits when it has been idle for one second, or when a script is cancelled.
+/// The shell accepts new scripts only in the first five seconds after it starts.
 /// </summary>
 /// <param name="marker">A unique string that identifies the shell's first script. The same string identifies the shell's process on the
 /// host.</param>
@@ -15,8 +15,8 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
-    // How long after its start a root shell is given further scripts. The shell on the host rejects scripts that arrive five seconds or
-    // more after its start. The shell measures that time in whole seconds and can be up to one second off, so this limit is four seconds.
+    // The maximum age at which a root shell is still reused for another script. On the host, the shell rejects new scripts once it is five
+    // seconds old. The limit here is one second lower, because the host measures the shell's age only in whole seconds.
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
@@ -28,8 +28,9 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     public string Marker => marker;
 
     /// <summary>
-    /// Whether this root shell was closed because the output of its first script was still incomplete after a one-second wait. Output stays
-    /// incomplete if the SSH user's login shell discards standard error, or buffers all output until the SSH command exits.
+    /// Whether EtcdHa closed this root shell because output was delayed. EtcdHa waits one second for missing output from the first script
+    /// that runs in the shell. Output can be missing if the SSH user's login shell discards standard error, or buffers all output until the
+    /// SSH command exits.
     /// </summary>
     public bool WasLate { get; private set; }
 

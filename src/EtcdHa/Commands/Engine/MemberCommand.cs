@@ -9,8 +9,8 @@ using EtcdHa.Paths;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The base class of cmdlets that process each member of a topology. It collects the input, calls ShouldProcess, and does the work after
-/// the last input object.
+/// The base class of cmdlets that process each member of a topology. The class collects the members from the pipeline and asks for
+/// confirmation (ShouldProcess). It processes the members only after the last pipeline object has arrived.
 /// </summary>
 public abstract class MemberCommand : AsyncCmdlet
 {
@@ -28,8 +28,9 @@ public abstract class MemberCommand : AsyncCmdlet
     public virtual EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
-    /// The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove,
-    /// repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.
+    /// The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop,
+    /// uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet
+    /// processes the member that this property names.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
@@ -46,7 +47,10 @@ public abstract class MemberCommand : AsyncCmdlet
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }
 
-    /// <summary>Returns the default staging folder of a topology.</summary>
+    /// <summary>
+    /// Returns the staging folder to use if -StagingPath is omitted: etcd-staging next to the topology file. If the topology was read from
+    /// a staging folder, that folder is returned instead.
+    /// </summary>
     internal static string DefaultStagingOf(EtcdTopology? topology)
     {
         string folder = Path.GetDirectoryName(topology?.Path) ?? "";

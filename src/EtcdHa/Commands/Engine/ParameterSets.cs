@@ -1,14 +1,14 @@
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The names of the parameter sets for cmdlets that take a topology and a second positional argument. The topology is either the first
-/// argument or comes from the pipeline.
+/// The names of the PowerShell parameter sets for cmdlets that take a topology and one more positional argument. In one set, the topology
+/// is the first argument. In the other set, the topology comes from the pipeline.
 /// </summary>
 internal static class ParameterSets
 {
     /// <summary>
-    /// The parameter set in which the topology is the first argument: <c>Backup-EtcdCluster ./etcd.yaml ./backups</c>. It must be the
-    /// cmdlet's default parameter set, so that PowerShell tries it first.
+    /// The parameter set in which the topology is the first argument, as in <c>Backup-EtcdCluster ./etcd.yaml ./backups</c>. A cmdlet must
+    /// declare this set as its default parameter set, so that PowerShell tries this set first.
     /// </summary>
     public const string TopologyFirst = nameof(TopologyFirst);
 

@@ -3,8 +3,8 @@ using EtcdHa.Completion;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The base class of cmdlets that always change the whole cluster, and so have no -Member parameter. A piped object that describes a single
-/// member is refused, because the operator probably meant only that member.
+/// The base class of cmdlets that always change the whole cluster, and so have no -Member parameter. These cmdlets refuse pipeline input
+/// that describes a single member, because the operator probably did not intend to change all members.
 /// </summary>
 public abstract class WholeClusterCommand : ProcedureCommand
 {
@@ -13,6 +13,6 @@ public abstract class WholeClusterCommand : ProcedureCommand
     [ValidateNotNull, TopologyTransformation(RefusesMemberResults = true)]
     public override EtcdTopology Topology { get; set; } = null!;
 
-    /// <summary>Hides the inherited -Member parameter, because the cmdlet always works on the whole cluster.</summary>
+    /// <summary>Hides the inherited -Member parameter, because this cmdlet always works on all members of the cluster.</summary>
     public sealed override string[]? Member { get; set; }
 }

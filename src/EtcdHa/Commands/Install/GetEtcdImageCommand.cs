@@ -9,13 +9,18 @@ using EtcdHa.Errors;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Gets the etcd image of a topology or a Kubernetes version, as kubeadm config images list prints it.</summary>
+/// <summary>
+/// Gets the etcd image for a topology or a Kubernetes version. The image is the same one that the command "kubeadm config images list"
+/// prints.
+/// </summary>
 /// <remarks>
-/// <para>By default, the cmdlet connects to nothing. The repository and tag come from a built-in table of Kubernetes 1.13 to 1.37, by minor
-/// and patch version. Use the result to pull or mirror the image before the hosts need it.</para>
-/// <para>With -From, the cmdlet runs kubeadm on a host instead. Use this for a Kubernetes version that is newer than this module, and pass
-/// the tag to New-EtcdTopology as -ImageTag.</para>
-/// <para>-All returns every image of the Kubernetes version in kubeadm's order: the control plane images, CoreDNS, pause and etcd.</para>
+/// <para>By default, the cmdlet works offline. It looks up the image repository and tag in a built-in table. The table covers Kubernetes
+/// 1.13 to 1.37, including differences between patch versions. Use the returned image name to pull or mirror the image before the hosts
+/// need it.</para>
+/// <para>With -From, the cmdlet runs kubeadm on the specified host instead of using the table. Use -From for a Kubernetes version that was
+/// released after this module. Then pass the returned image tag to New-EtcdTopology as -ImageTag.</para>
+/// <para>With -All, the cmdlet returns every image of the Kubernetes version, in the same order as kubeadm: the control plane images,
+/// CoreDNS, pause and etcd.</para>
 /// </remarks>
 /// <example>
 /// <summary>Get the etcd image of a topology</summary>
@@ -23,14 +28,14 @@ namespace EtcdHa.Commands;
 /// <para>Returns, for example, registry.k8s.io/etcd:3.6.8-0.</para>
 /// </example>
 /// <example>
-/// <summary>List all images of a version in a mirror</summary>
+/// <summary>List all images of a Kubernetes version, using a mirror registry</summary>
 /// <code>Get-EtcdImage -KubernetesVersion v1.33.13 -ImageRepository registry.example.com/k8s -All | ForEach-Object Image</code>
-/// <para>Prints what kubeadm config images list --kubernetes-version v1.33.13 --image-repository registry.example.com/k8s prints.</para>
+/// <para>Prints the same images as the command "kubeadm config images list" with this Kubernetes version and image repository.</para>
 /// </example>
 /// <example>
 /// <summary>Get the tag for a Kubernetes version that is newer than this module</summary>
 /// <code>$tag = (Get-EtcdImage -From ubuntu@10.0.0.6 -KubernetesVersion v1.99.0).Tag</code>
-/// <para>Runs kubeadm config images list on the host. Give the tag to New-EtcdTopology as -ImageTag.</para>
+/// <para>Runs "kubeadm config images list" on the host 10.0.0.6. Pass $tag to New-EtcdTopology as -ImageTag.</para>
 /// </example>
 [Cmdlet(VerbsCommon.Get, "EtcdImage", DefaultParameterSetName = ByTopology)]
 [OutputType(typeof(EtcdImageReference))]
@@ -57,7 +62,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     [Parameter(ParameterSetName = ByHost)]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "the newest version verified against kubeadm")]
+    [PSDefaultValue(Help = "the newest Kubernetes version that EtcdHa knows")]
     public string[]? KubernetesVersion { get; set; }
 
     /// <summary>The host on which to run kubeadm, as [user@]host[:port] or an object from New-EtcdSshTarget.</summary>
@@ -71,7 +76,7 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     /// kubeadm's repository for the Kubernetes version.
     /// </summary>
     [Parameter(ParameterSetName = ByTopology), Parameter(ParameterSetName = ByVersion)]
-    [ValidateNotNullOrEmpty, PSDefaultValue(Help = "registry.k8s.io; k8s.gcr.io before 1.25")]
+    [ValidateNotNullOrEmpty, PSDefaultValue(Help = "registry.k8s.io, or k8s.gcr.io for Kubernetes versions before 1.25")]
     public string? ImageRepository { get; set; }
 
     /// <summary>Returns all images of the Kubernetes version, not only the etcd image.</summary>
@@ -124,7 +129,8 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
 
     private void Write(EtcdTopology topology, object target)
     {
-        // An error for one Kubernetes version is non-terminating, so that the images of the other requested versions are still returned.
+        // Report a failure as a non-terminating error. If several Kubernetes versions were requested, the cmdlet then still returns the
+        // images of the remaining versions.
         this.Attempt(target, () =>
         {
             if (All)

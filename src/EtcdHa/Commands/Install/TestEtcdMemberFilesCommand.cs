@@ -10,10 +10,12 @@ namespace EtcdHa.Commands;
 
 /// <summary>Verifies the kubeadm configuration, certificates and keys that each member needs on its host.</summary>
 /// <remarks>
-/// <para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct mode. Certificates must
-/// chain to the host's CA, have the correct names and usages, and be currently valid. Each key must match its certificate.</para>
-/// <para>The certificates directory must contain no other files, especially no unexpected CA key. The files on the hosts are also compared
-/// with their copies in the staging folder. Private keys stay on the host.</para>
+/// <para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct permissions. Each
+/// certificate must chain to the etcd CA certificate on the host, and must be currently valid. It must also have the correct names and key
+/// usages. Each private key must match its certificate.</para>
+/// <para>The certificates directory must contain only the expected files. In particular, it must not contain the CA's private key unless
+/// the host is meant to have that key. The cmdlet also compares the files on the hosts with their copies in the staging folder. It does not
+/// download any private key.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -24,7 +26,7 @@ namespace EtcdHa.Commands;
 /// <example>
 /// <summary>Continue only if all files are valid</summary>
 /// <code>if ($topology | Test-EtcdMemberFiles -Quiet) { $topology | Install-EtcdStaticPod }</code>
-/// <para>Returns $true if every file on every host passes.</para>
+/// <para>With -Quiet, Test-EtcdMemberFiles returns $true if every file on every host passes. Only then is the static pod installed.</para>
 /// </example>
 [Cmdlet(VerbsDiagnostic.Test, "EtcdMemberFiles", DefaultParameterSetName = Rows)]
 [OutputType(typeof(EtcdFileCheck), ParameterSetName = [Rows])]
@@ -36,15 +38,18 @@ public sealed class TestEtcdMemberFilesCommand : HostCommand
 
     private int _wrong;
 
-    /// <summary>Returns one Boolean instead of rows. It is $true if every host was inspected and every file passes.</summary>
+    /// <summary>
+    /// Returns one Boolean instead of a result for each file. The Boolean is $true if every host was inspected and every file passed its
+    /// checks.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
     private protected override string Activity => "Checking member files";
     private protected override string? Effect => null;
 
-    // Fail if the staging folder does not exist. Without this check, a typo in -StagingPath would go unnoticed, and the hosts' files would
-    // not be compared with their copies in the staging folder.
+    // Fail if the folder in -StagingPath does not exist. Without this check, a mistyped path would make the cmdlet silently skip comparing
+    // the hosts' files with the staging folder.
     private protected override void Begin() => this.Require(StagingPath, () => FilePaths.RequireExisting(this, StagingPath));
 
     private protected override async Task RunAsync(

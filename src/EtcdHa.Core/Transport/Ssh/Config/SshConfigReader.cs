@@ -36,9 +36,10 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
     private bool _isFinalPass;
     private bool _wantsFinalPass;
 
-    /// <param name="path">The ssh_config file. A missing file sets nothing.</param>
-    /// <param name="systemPath">The system-wide file, which ssh reads after <c>~/.ssh/config</c>. Null if the user named a file, because
-    /// only that file is then read.</param>
+    /// <summary>Reads the ssh_config settings that apply to one host.</summary>
+    /// <param name="path">The path of the ssh_config file. A missing file is treated as empty.</param>
+    /// <param name="systemPath">The path of the system-wide ssh_config, which ssh reads after <c>~/.ssh/config</c>. Pass null if the user
+    /// specified a configuration file, because ssh then reads only that file.</param>
     /// <returns>The settings, and notices about skipped lines.</returns>
     /// <exception cref="EtcdSshConfigException"><c>SshConfigInvalid</c>: a line is malformed; <c>SshConfigMatchUnsupported</c>: a relevant
     /// line is in a Match block that EtcdHa cannot evaluate; <c>SshConfigUnreadable</c> or <c>SshConfigWritableByOthers</c> for any of the
@@ -138,8 +139,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         return block;
     }
 
-    // Combines the Host or Match block that contains an Include line with a block in the included file. If the block around the Include
-    // line does not apply to the host, no block in the included file applies either.
+    // Determines whether a Host or Match block in an included ssh_config file applies to the host. Such a block (inner) applies only if the
+    // block that contains the Include line (outer) applies too.
     private static SshConfigBlock Within(SshConfigBlock outer, SshConfigBlock inner) =>
         !outer.Applies || !inner.Applies ? new SshConfigBlock(false) : outer.Undecided is not null ? outer : inner;
 
@@ -151,14 +152,14 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
             string rest = keyword.Name == "ProxyJump" ? line.Rest.Split(JumpEnd)[0] : line.Rest;
             return keyword.IsValid(rest)
                 ? [rest]
-                : throw new FormatException($"the argument '{rest}' of {keyword.Name} must be {keyword.Form}");
+                : throw new FormatException($"the value of {keyword.Name} must be {keyword.Form}, but is '{rest}'");
         }
 
         string? wrong = line.Arguments.FirstOrDefault(argument => !keyword.IsValid(argument));
         return line.Arguments.Count == 0 ? throw new FormatException($"the keyword {keyword.Name} has no argument")
             : line.Arguments.Count > 1 && !keyword.TakesSeveral
                 ? throw new FormatException($"the keyword {keyword.Name} has more than one argument")
-            : wrong is not null ? throw new FormatException($"the argument '{wrong}' of {keyword.Name} must be {keyword.Form}")
+            : wrong is not null ? throw new FormatException($"the value of {keyword.Name} must be {keyword.Form}, but is '{wrong}'")
             : line.Arguments;
     }
 
@@ -178,7 +179,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
                 if (depth + 1 > MaximumDepth || ++_fileCount > MaximumFiles)
                 {
                     throw SshConfig.Invalid(
-                        value, $"Include is nested more than {MaximumDepth} levels deep or reads more than {MaximumFiles} files");
+                        value,
+                        $"the Include directives are nested more than {MaximumDepth} levels deep or read more than {MaximumFiles} files");
                 }
 
                 File(path, depth + 1, block);

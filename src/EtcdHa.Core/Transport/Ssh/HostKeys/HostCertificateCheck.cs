@@ -5,24 +5,27 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// Validates an SSH host certificate as OpenSSH does (sshconnect.c, check_host_key; sshkey.c, sshkey_cert_check_host). known_hosts must
-/// trust the CA for the host. The certificate must be a host certificate, be valid now, list the host name, have no critical options, and
-/// not be signed with SHA-1. A certificate without principals is rejected, as in OpenSSH since 2025. SSH.NET verifies the signatures.
+/// Validates an SSH host certificate as OpenSSH does (see check_host_key in sshconnect.c and sshkey_cert_check_host in sshkey.c). The
+/// known_hosts file must list the certificate's CA as trusted for the host. The certificate must be a host certificate, be currently valid,
+/// and list the host name. It must not have critical options or a SHA-1 signature. A certificate that lists no host names (principals) is
+/// rejected, as in OpenSSH since 2025. This class does not verify signatures, because SSH.NET verifies them.
 /// </summary>
 internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {
     /// <summary>The reason to report when SSH.NET rejects a signature.</summary>
-    public const string InvalidSignature = "the CA's signature on the certificate, or the host's signature for this connection, is invalid";
+    public const string InvalidSignature =
+        "either the CA's signature on the host certificate or the host's signature in the SSH handshake is invalid";
 
-    // OpenSSH's CASignatureAlgorithms, except the hardware token algorithms, which SSH.NET cannot verify.
+    // The algorithms with which a CA may sign an SSH host certificate. The list is OpenSSH's CASignatureAlgorithms without the algorithms
+    // for hardware tokens, because SSH.NET cannot verify those signatures.
     private static readonly string[] SignatureAlgorithms =
         ["ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "rsa-sha2-512", "rsa-sha2-256"];
 
     public SshCertificate? Presented { get; private set; }
 
     /// <summary>
-    /// Whether known_hosts trusts or revokes the certificate's CA. The status is Unknown if the CA is not listed, or if the certificate has
-    /// no acceptable signature from that CA.
+    /// The result of looking up the CA of the SSH host certificate in known_hosts: trusted, revoked or unknown. The result is unknown if
+    /// known_hosts does not list the CA, or if the certificate has no acceptable signature from that CA.
     /// </summary>
     public HostKeyVerdict Ca { get; private set; } = new(HostKeyStatus.Unknown, null);
 
@@ -53,7 +56,7 @@ internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts 
             : certificate.CriticalOptions is [var option, ..]
                 ? $"the certificate has the critical option '{SshErrors.Sanitize(option)}', which is not allowed in a host certificate"
             : !SignatureAlgorithms.Contains(certificate.SignatureAlgorithm)
-                ? $"the certificate is signed with {SshErrors.Sanitize(certificate.SignatureAlgorithm)}, which is not accepted"
+                ? $"the certificate's signature algorithm, {SshErrors.Sanitize(certificate.SignatureAlgorithm)}, is not allowed"
             : null;
     }
 }

@@ -21,8 +21,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     public bool RequestsCertificate => knownHosts.HasCa(target.KnownHostsName);
 
     /// <summary>Checks an SSH host certificate, except for its signatures, which are verified later.</summary>
-    /// <returns>True if the certificate is acceptable. If false, the caller must check the plain host key inside the certificate
-    /// instead.</returns>
+    /// <returns>True if the certificate is acceptable. If the result is false, the caller must take the public key from the certificate and
+    /// check it as an ordinary host key.</returns>
     /// <exception cref="EtcdSshHostKeyException"><c>SshHostKeyRevoked</c>.</exception>
     public bool IsAcceptable(SshCertificate certificate)
     {
@@ -117,8 +117,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
         else if (verdict.Status == HostKeyStatus.Unknown && target.HostKeyPolicy == EtcdHostKeyPolicy.AcceptNew)
         {
-            // The AcceptNew policy trusts only hosts that known_hosts does not cover yet. If known_hosts lists the CA of the host's
-            // certificate, the host is covered. Reject that host, because its certificate is invalid.
+            // Reject a host that presents an invalid certificate from a CA that known_hosts trusts. The AcceptNew policy accepts only
+            // unknown hosts, and a host counts as known if known_hosts lists its CA.
             if (_certificate is { Presented: { } bad, Ca.Status: HostKeyStatus.Trusted })
             {
                 throw Invalid(bad, _certificate.Problem!);

@@ -11,8 +11,11 @@ internal enum SshCertificateKind : uint
     Host = 2,
 }
 
-/// <summary>A parsed but unverified OpenSSH certificate (PROTOCOL.certkeys). Its strings have one character per byte.</summary>
-/// <param name="Key">The certified plain key.</param>
+/// <summary>
+/// An OpenSSH certificate that has been parsed but not verified. OpenSSH's PROTOCOL.certkeys file defines the format. Text fields are
+/// decoded as Latin-1, so each byte becomes one character.
+/// </summary>
+/// <param name="Key">The public key that the certificate was issued for.</param>
 /// <param name="Principals">The user or host names that the certificate is valid for.</param>
 /// <param name="ValidAfter">The first second of validity, in Unix time.</param>
 /// <param name="ValidBefore">The first second after the validity period, in Unix time. The maximum value means no expiry.</param>
@@ -40,7 +43,8 @@ internal sealed record SshCertificate(
 
     public static bool IsCertificate(string type) => type.EndsWith(SshAlgorithms.CertificateSuffix, StringComparison.Ordinal);
 
-    /// <returns>The certificate; null unless the bytes are exactly one complete certificate.</returns>
+    /// <summary>Parses an OpenSSH certificate in SSH wire format.</summary>
+    /// <returns>The certificate, or null if the bytes are not exactly one complete certificate.</returns>
     public static SshCertificate? FromBlob(ReadOnlySpan<byte> blob)
     {
         SshWireReader reader = new(blob);

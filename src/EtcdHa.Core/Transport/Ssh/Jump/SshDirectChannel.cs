@@ -46,6 +46,7 @@ internal sealed class SshDirectChannel : Stream
         session.ErrorOccured += OnDisconnected;
     }
 
+    /// <summary>Opens an SSH channel through which the SSH host forwards a TCP connection to the given host and port.</summary>
     /// <param name="number">The channel number, which must be unique within the SSH connection.</param>
     /// <param name="host">The address or name to connect to, as seen from the SSH host.</param>
     /// <exception cref="SshChannelRefusedException">The SSH host refused or failed to open the TCP connection.</exception>
@@ -118,7 +119,8 @@ internal sealed class SshDirectChannel : Stream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // Copy the buffer: after a cancellation, the caller may reuse it while it is still being sent.
+        // Send a copy of the caller's buffer. If the write is cancelled, the caller may reuse its buffer while a background thread is still
+        // sending the data.
         byte[] bytes = buffer.ToArray();
         await Blocking.Run(() => Write(bytes, 0, bytes.Length)).WaitAsync(cancellationToken);
     }
@@ -327,7 +329,7 @@ internal sealed class SshDirectChannel : Stream
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The SSH connection was lost, so mark this forwarding channel as ended too.
+            // The SSH connection was lost, so mark this TCP forwarding channel, which used that connection, as ended.
             End();
         }
     }

@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Transport.Ssh.Login;
 /// </summary>
 internal static class SshAgentMessages
 {
-    /// <summary>The longest message either side may send, in bytes (ssh-agent.c, AGENT_MAX_LEN).</summary>
+    /// <summary>The maximum length, in bytes, of a message to or from the ssh-agent (OpenSSH's ssh-agent.c, AGENT_MAX_LEN).</summary>
     public const int MaximumLength = 256 << 10;
 
     /// <summary>The maximum number of keys that an agent may list (authfd.c, MAX_AGENT_IDENTITIES).</summary>
@@ -27,8 +27,11 @@ internal static class SshAgentMessages
     /// <summary>Builds the request that lists the agent's keys, without the length prefix.</summary>
     public static byte[] List() => [RequestIdentities];
 
-    /// <summary>Builds a signature request, without the length prefix.</summary>
-    /// <param name="flags">2 for RSA with SHA-256, 4 for RSA with SHA-512, 0 for the key type's default signature.</param>
+    /// <summary>
+    /// Builds the message that asks the ssh-agent to sign data. The message does not include the protocol's length prefix.
+    /// </summary>
+    /// <param name="flags">Selects the signature algorithm: 2 for RSA with SHA-256, 4 for RSA with SHA-512, 0 for the key type's
+    /// default.</param>
     public static byte[] Sign(ReadOnlySpan<byte> blob, ReadOnlySpan<byte> data, byte flags) =>
         [SignRequest, .. SshWireReader.EncodeString(blob), .. SshWireReader.EncodeString(data), 0, 0, 0, flags];
 
@@ -42,7 +45,7 @@ internal static class SshAgentMessages
         SshWireReader reader = new(Body(answer, IdentitiesAnswer));
         if (!reader.TryReadUInt32(out uint count) || count > MaximumIdentities)
         {
-            throw new FormatException($"the agent reports more than {MaximumIdentities} keys");
+            throw new FormatException($"the ssh-agent reports more keys than the limit of {MaximumIdentities}");
         }
 
         List<SshAgentIdentity> identities = [];
@@ -50,7 +53,7 @@ internal static class SshAgentMessages
         {
             if (!reader.TryReadString(out ReadOnlySpan<byte> blob) || !reader.TryReadString(out ReadOnlySpan<byte> comment))
             {
-                throw new FormatException("the agent's key list is truncated");
+                throw new FormatException("the list of keys from the ssh-agent is truncated");
             }
 
             if (SshHostKey.FromBlob(blob) is { } key)
@@ -75,7 +78,7 @@ internal static class SshAgentMessages
         SshWireReader reader = new(Body(answer, SignResponse));
         if (!reader.TryReadString(out ReadOnlySpan<byte> signature))
         {
-            throw new FormatException("the agent's signature is truncated");
+            throw new FormatException("the signature from the ssh-agent is truncated");
         }
 
         // Check the signature's algorithm. An ssh-agent that ignores the requested RSA algorithm signs with SHA-1, and the host would count
@@ -83,16 +86,17 @@ internal static class SshAgentMessages
         SshWireReader parts = new(signature);
         return parts.TryReadText(out string name) && name == algorithm
             ? signature.ToArray()
-            : throw new FormatException($"the agent does not sign with {algorithm}");
+            : throw new FormatException($"the ssh-agent did not sign with the requested algorithm, {algorithm}");
     }
 
     private static ReadOnlySpan<byte> Body(ReadOnlySpan<byte> answer, byte type) =>
-        answer.IsEmpty ? throw new FormatException("the agent's response is empty")
+        answer.IsEmpty ? throw new FormatException("the ssh-agent's response is empty")
         : answer[0] == type ? answer[1..]
-        : answer[0] == Failure ? throw new FormatException("the agent refused the request")
+        : answer[0] == Failure ? throw new FormatException("the ssh-agent refused the request")
         : throw new FormatException("the response is not a valid ssh-agent message");
 
-    // A key comment is untrusted text, so reduce it to one line without control characters.
+    // Decodes the comment of a key in the ssh-agent. The comment is untrusted text, so it is reduced to one line without control
+    // characters.
     private static string Comment(ReadOnlySpan<byte> bytes) =>
         SshErrors.Sanitize(Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaximumComment)]));
 }

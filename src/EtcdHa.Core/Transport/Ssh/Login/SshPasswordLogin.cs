@@ -46,8 +46,8 @@ internal sealed partial class SshPasswordLogin : IDisposable
         SecretText.Zero(_text);
     }
 
-    // Whether the password has already been sent in response to a prompt. It is sent only once, and only if the server shows a single
-    // prompt with hidden input.
+    // Whether the SSH password has already been sent in response to a keyboard-interactive prompt. The password is sent only once, and only
+    // if the server shows a single prompt with hidden input.
     private bool _isAnswered;
 
     private void Answer(AuthenticationPromptEventArgs e)
@@ -68,8 +68,9 @@ internal sealed partial class SshPasswordLogin : IDisposable
     }
 
     /// <summary>
-    /// Checks whether an SSH login prompt asks for the account password rather than another secret, such as a one-time code. Sending the
-    /// password to another prompt would count as a failed login. Matching English words is enough, because sshd prompts in English.
+    /// Checks whether an SSH login prompt asks for the account password rather than another secret, such as a one-time code. If EtcdHa sent
+    /// the password in reply to a prompt for another secret, the host would count a failed login. The check looks only for English words,
+    /// because sshd's prompts are in English.
     /// </summary>
     internal static bool IsPasswordPrompt(string question)
         => question.Contains("password", StringComparison.OrdinalIgnoreCase) && !OtherSecret().IsMatch(question);

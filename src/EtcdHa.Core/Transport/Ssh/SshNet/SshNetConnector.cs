@@ -20,6 +20,7 @@ internal sealed class SshNetConnector : ISshConnector
     private readonly SshKeyRing _ring;
     private readonly SshConnectionLog _log;
 
+    /// <summary>Creates a connector that opens SSH connections with SSH.NET.</summary>
     /// <param name="hops">The connector that opens and shares the connections to jump hosts. If null, this instance opens those connections
     /// itself, and closes each one when it is no longer in use.</param>
     /// <param name="prompt">Asks the user for the passphrases of private keys. Each passphrase is requested once and reused for all hosts.
@@ -31,23 +32,26 @@ internal sealed class SshNetConnector : ISshConnector
         _log = log ?? SshConnectionLog.None;
     }
 
-    /// <summary>The clock that measures how long to wait for the SSH channel of a canceled command to close.</summary>
+    /// <summary>The clock for the timeout that applies while the SSH channel of a canceled remote command is closing.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>Opens an SSH connection to a host and logs in.</summary>
     /// <remarks>
+    /// <para>A failure throws an exception with one of the following error IDs.</para>
     /// <para>Connection errors: SshHostUnreachable, SshConnectionClosed, SshRateLimited, SshConnectTimeout, SshNoCommonAlgorithm,
     /// SshConnectFailed.</para>
     /// <para>Host key errors: SshHostKeyUnknown, SshHostKeyChanged, SshHostKeyRevoked, SshHostCertificateInvalid, SshHostKeyPinMismatch,
     /// SshKnownHostsUnreadable, SshKnownHostsUnwritable.</para>
     /// <para>Login errors: SshAuthenticationFailed, SshTooManyAuthenticationFailures, SshIdentityNotFound, SshPasswordExpired,
-    /// SshPromptUnsupported. If no credential is usable: SshIdentityFile…, SshPassphraseIncorrect, SshCertificate…,
-    /// SshAgentUnavailable.</para>
-    /// <para>All of these errors can also occur for a jump host. Only a jump host causes SshJumpForwardingRefused,
-    /// SshUnreachableFromJumpHost and SshJumpChannelRefused.</para>
+    /// SshPromptUnsupported.</para>
+    /// <para>Errors when no credential is usable: SshPassphraseIncorrect, SshAgentUnavailable, and the IDs that start with SshIdentityFile
+    /// or SshCertificate.</para>
+    /// <para>All of the errors above can also occur for a jump host. Three more errors occur only with a jump host:
+    /// SshJumpForwardingRefused, SshUnreachableFromJumpHost and SshJumpChannelRefused.</para>
     /// <para>After a timeout or cancellation, this method returns immediately. The unfinished connection attempt continues in the
     /// background until its own timeout, but can no longer accept a host key.</para>
-    /// <para>Passphrases are requested only while no connection attempt is running, so a slow user cannot cause a timeout.</para>
+    /// <para>The user is prompted for key passphrases only between connection attempts, so the time spent at a prompt cannot cause a
+    /// connection timeout.</para>
     /// </remarks>
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
     {
@@ -63,8 +67,9 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // A private key could not sign the SSH login request. Decrypt that key if it is encrypted, or else stop using it. Then
-                // retry the login. The retries cannot go on forever, because each one handles a different key.
+                // A private key could not sign the SSH login request. If the key is encrypted, decrypt the key. If the key is not
+                // encrypted, stop offering it to the host. Then retry the login. This loop cannot run forever, because each retry deals
+                // with a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }
@@ -112,7 +117,9 @@ internal sealed class SshNetConnector : ISshConnector
         }
     }
 
-    /// <summary>One connection attempt. It runs on a dedicated thread, because SSH.NET blocks during key exchange and login.</summary>
+    /// <summary>
+    /// One attempt to open an SSH connection. The attempt runs on a dedicated thread, because SSH.NET blocks during key exchange and login.
+    /// </summary>
     private sealed class Attempt
     {
         private readonly SshLogin _login;

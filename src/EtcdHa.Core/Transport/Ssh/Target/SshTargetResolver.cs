@@ -5,7 +5,8 @@ using EtcdHa.Core.Transport.Ssh.HostKeys;
 namespace EtcdHa.Core.Transport.Ssh.Target;
 
 /// <summary>
-/// Resolves a host's SSH settings. The order of precedence is the host's own target, the topology, ssh_config, and OpenSSH's defaults.
+/// Determines the effective SSH settings of a host. Each setting comes from the first of these sources that defines it: the host's own SSH
+/// target, the topology's shared SSH settings, ssh_config, and OpenSSH's defaults.
 /// </summary>
 internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? secrets = null)
 {
@@ -15,13 +16,16 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     /// <summary>Returns the effective SSH settings for connecting to a member's host.</summary>
     /// <param name="member">The member. If the member has no SSH target, the connection goes to the member's IP address.</param>
-    /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c>, <c>SshCertificateFileMissing</c>.</exception>
-    /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>;
-    /// <c>SshFingerprintInvalid</c>: the policy is Pinned and the fingerprint is missing or not <c>SHA256:…</c>; <c>SshJumpHostLoop</c>,
-    /// <c>SshJumpHostNested</c>, <c>SshJumpHostsTooMany</c>: the chain of jump hosts is invalid.</exception>
-    /// <exception cref="EtcdSshConfigException">An explicitly named ssh_config is missing, or ssh_config is unreadable, malformed or uses
-    /// an unsupported feature: <c>SshConfigMissing</c>, <c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>,
-    /// <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c>, <c>SshConfigUnsupported</c>.</exception>
+    /// <exception cref="EtcdSshAuthenticationException"><c>SshIdentityFileMissing</c> or <c>SshCertificateFileMissing</c>: a private key
+    /// file or an SSH certificate file does not exist.</exception>
+    /// <exception cref="EtcdTopologyException"><c>SshPathNotAbsolute</c>: a path is neither absolute nor under <c>~</c>.
+    /// <c>SshFingerprintInvalid</c>: the host key policy is Pinned, and the host key fingerprint is missing or does not have the form
+    /// <c>SHA256:…</c>. <c>SshJumpHostLoop</c>, <c>SshJumpHostNested</c> or <c>SshJumpHostsTooMany</c>: the chain of jump hosts is
+    /// invalid.</exception>
+    /// <exception cref="EtcdSshConfigException">The ssh_config file that the user specified is missing, or an ssh_config file is
+    /// unreadable, is malformed or uses an unsupported feature. The error ID is <c>SshConfigMissing</c>, <c>SshConfigUnreadable</c>,
+    /// <c>SshConfigWritableByOthers</c>, <c>SshConfigInvalid</c>, <c>SshConfigMatchUnsupported</c> or
+    /// <c>SshConfigUnsupported</c>.</exception>
     public ResolvedSshTarget Resolve(EtcdMember member, EtcdTopology topology) =>
         Resolve(member.SshTarget ?? new EtcdSshTarget(member.Address, null, null), topology.Ssh, member);
 
@@ -40,8 +44,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private ResolvedSshTarget Resolve(EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, object subject, SshJumpPath path)
     {
-        // If the login password was passed to the cmdlet together with a user name, log in as that user. This user name overrides the user
-        // that is configured for the host.
+        // If the cmdlet was given a credential with a user name and a password, log in as the credential's user instead of the user that is
+        // configured for the host. The credential is not used for a host that has its own password.
         bool isGivenUser = own.Password is null && given.Password is not null;
         string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;
