@@ -11,11 +11,11 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet prepares the host and starts the member as a learner. A learner does not count toward the quorum, so a failure at this stage does not affect the cluster. Run the same command again to resume. A learner that never starts is removed again.</maml:para>
-      <maml:para>The learner is promoted when it lags by at most 1% of the log entries and the cluster is stable. The cmdlet then verifies that all members have the same data. Running members are not restarted.</maml:para>
-      <maml:para>Add members one at a time until the cluster has 3, 5 or 7. A cluster of 4 tolerates 1 failure, the same as a cluster of 3.</maml:para>
-      <maml:para>You cannot add a member while another member is down. First replace that member with Repair-EtcdMember, or remove it. etcd 3.3 and earlier do not support learners and are refused.</maml:para>
-      <maml:para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to add the member to the API servers.</maml:para>
+      <maml:para>The cmdlet prepares the host and starts the member as a learner. A learner does not count toward the quorum, so a failure at this stage does not affect the cluster. To resume after a failure, run the same command again. If the learner never starts, the cmdlet removes it from the cluster.</maml:para>
+      <maml:para>The cmdlet promotes the learner to a voter when the cluster is stable and the learner has at least 99% of the Raft log entries. The cmdlet then verifies that all members have the same data. Running members are not restarted.</maml:para>
+      <maml:para>Add members one at a time until the cluster has 3, 5 or 7 members. Avoid an even number: a cluster of 4 members tolerates only 1 failure, the same as a cluster of 3.</maml:para>
+      <maml:para>You cannot add a member while an existing member is down. First remove the failed member, or replace it with Repair-EtcdMember. The cmdlet refuses clusters that run etcd 3.3 or earlier, because those versions do not support learners.</maml:para>
+      <maml:para>The Topology property of the returned object contains the new topology. The topology file and the staging folder are also updated. Afterwards, run Update-EtcdExternalConfig to add the new member to the etcd endpoints of the API servers.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
     </maml:description>
@@ -78,7 +78,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -102,7 +102,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -228,7 +228,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -252,7 +252,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -373,7 +373,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -397,7 +397,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -474,7 +474,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -485,7 +485,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -536,12 +536,12 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet downloads a snapshot from the leader, or from the member that -Member names. If the download fails, it tries the next member. It verifies the whole file and compares its hash with the members' hash of the same revision. Nothing on the hosts is changed.</maml:para>
-      <maml:para>The file has the format of etcdctl snapshot save, so etcdctl and etcdutl snapshot restore accept it.</maml:para>
-      <maml:para>The folder NAME.cluster is written next to NAME.db. It contains the topology, the CA certificate, each member's manifest from its host, the images with their digests, and the member list. A backup is written completely or not at all.</maml:para>
-      <maml:para>The folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and securely.</maml:para>
-      <maml:para>A backup contains every secret of the cluster. Only your user can read its files. Use Protect-EtcdSnapshot to encrypt it before you copy it elsewhere.</maml:para>
-      <maml:para>If the cluster has no quorum, the cmdlet still creates the backup and warns you, because an isolated member can have outdated data.</maml:para>
+      <maml:para>The cmdlet downloads a snapshot from the leader, or from the member that you specify with -Member. If the download fails, the cmdlet tries another member. The cmdlet verifies the whole snapshot file. It also compares the hash of the snapshot's data with the hash that the members compute for the same revision. Nothing on the hosts is changed.</maml:para>
+      <maml:para>The snapshot file has the same format as a file from "etcdctl snapshot save". You can therefore also restore it with etcdctl or etcdutl.</maml:para>
+      <maml:para>A backup consists of the snapshot file NAME.db and a folder NAME.cluster next to that file. The folder contains the topology, the CA certificate, each member's static pod manifest, the names and digests of the container images, and the member list. A backup is written completely or not at all.</maml:para>
+      <maml:para>The NAME.cluster folder contains no private key. Store the CA key and any Kubernetes EncryptionConfiguration separately and securely.</maml:para>
+      <maml:para>The snapshot contains every secret of the cluster. Only your user account can read the backup files. Use Protect-EtcdSnapshot to encrypt the snapshot before you copy it elsewhere.</maml:para>
+      <maml:para>If the cluster has no quorum, the cmdlet still creates the backup. It also writes a warning, because a member that is isolated from the other members can have outdated data.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -574,7 +574,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CopyCommand</maml:name>
           <maml:description>
-            <maml:para>A script block or program that copies the finished backup elsewhere. Its argument is the path of the snapshot. The copy counts as failed if the command throws or a program exits with a nonzero code.</maml:para>
+            <maml:para>A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Object</command:parameterValue>
           <dev:type>
@@ -598,7 +598,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -634,7 +634,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -707,7 +707,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CopyCommand</maml:name>
           <maml:description>
-            <maml:para>A script block or program that copies the finished backup elsewhere. Its argument is the path of the snapshot. The copy counts as failed if the command throws or a program exits with a nonzero code.</maml:para>
+            <maml:para>A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Object</command:parameterValue>
           <dev:type>
@@ -731,7 +731,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -767,7 +767,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -840,7 +840,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CopyCommand</maml:name>
         <maml:description>
-          <maml:para>A script block or program that copies the finished backup elsewhere. Its argument is the path of the snapshot. The copy counts as failed if the command throws or a program exits with a nonzero code.</maml:para>
+          <maml:para>A script block or program that copies the finished backup elsewhere. The script block or program receives the path of the snapshot file as its argument. The copy counts as failed if the script block throws an error, or if a program exits with a nonzero code.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Object</command:parameterValue>
         <dev:type>
@@ -864,7 +864,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -900,7 +900,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -953,7 +953,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -973,7 +973,7 @@
         <maml:title>---------- Example 1: Back up a cluster ----------</maml:title>
         <dev:code>$topology | Backup-EtcdCluster -Path ./backups</dev:code>
         <dev:remarks>
-          <maml:para>The file name contains the cluster, the time and the revision.</maml:para>
+          <maml:para>The name of the snapshot file contains the cluster name, the time of the backup and the etcd revision.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -1023,13 +1023,13 @@
       <command:verb>Clear</command:verb>
       <command:noun>EtcdAlarm</command:noun>
       <maml:description>
-        <maml:para>Clears NOSPACE and CORRUPT alarms, and with -Recover frees space in a full database.</maml:para>
+        <maml:para>Clears etcd's NOSPACE and CORRUPT alarms. With -Recover, the cmdlet also frees space in a full database.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet clears an alarm only after it has verified that the cause is gone. NoSpace is cleared when every member's database is below 90% of its quota.</maml:para>
-      <maml:para>With -Recover, the cmdlet first compacts old revisions. It then defragments the members one at a time, the leader last, and checks the sizes. Current data is never deleted. If this does not free enough space, the alarm stays.</maml:para>
-      <maml:para>Corrupt is cleared when all members have the same data. Otherwise, the error names the member that differs. Repair-EtcdMember replaces that member's data and clears the alarm.</maml:para>
+      <maml:para>The cmdlet clears an alarm only after it has verified that the cause is gone. A NOSPACE alarm is cleared if every member's database is below 90% of its quota.</maml:para>
+      <maml:para>With -Recover, the cmdlet first compacts old revisions. It then defragments the members one at a time, the leader last, and checks the database sizes. Current data is never deleted. If compaction and defragmentation do not free enough space, the alarm stays active.</maml:para>
+      <maml:para>A CORRUPT alarm is cleared if all members have the same data. If a member's data differs, the cmdlet reports an error that names that member. Use Repair-EtcdMember to replace that member's data and clear the alarm.</maml:para>
       <maml:para>An alarm on one member blocks writes on all members, so the cmdlet always clears the alarms of the whole cluster.</maml:para>
       <maml:para>If the cmdlet succeeds, all alarms are cleared and the cluster has accepted a test write.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member if you use -Recover. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
@@ -1064,7 +1064,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepRevision</maml:name>
           <maml:description>
-            <maml:para>The number of most recent revisions that -Recover keeps. Clients that watch or read an older revision must list again; API servers do this automatically. Keep fewer revisions if large values are written often.</maml:para>
+            <maml:para>The number of most recent etcd revisions to keep when -Recover compacts the database. A client that watches or reads an older revision must list its keys again; API servers do this automatically. If clients often write large values, keep fewer revisions to free more space.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int64</command:parameterValue>
           <dev:type>
@@ -1111,7 +1111,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -1208,7 +1208,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeepRevision</maml:name>
         <maml:description>
-          <maml:para>The number of most recent revisions that -Recover keeps. Clients that watch or read an older revision must list again; API servers do this automatically. Keep fewer revisions if large values are written often.</maml:para>
+          <maml:para>The number of most recent etcd revisions to keep when -Recover compacts the database. A client that watches or reads an older revision must list its keys again; API servers do this automatically. If clients often write large values, keep fewer revisions to free more space.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int64</command:parameterValue>
         <dev:type>
@@ -1256,7 +1256,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -1333,7 +1333,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -1344,7 +1344,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -1391,12 +1391,14 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one row for each difference, and nothing if there is none. It changes nothing.</maml:para>
-      <maml:para>It compares the files in the kubeadm HA etcd guide, with their owners and modes; the certificates (names, CA and expiration date) and their keys; the kubelet drop-in, configuration and unit; each flag and the image in the manifest; other files in the manifest folder; the flags of the running etcd process; and the member names, peer URLs and cluster ID. It also compares image digests between hosts, if crictl, ctr, podman or docker reports them.</maml:para>
-      <maml:para>Files in the staging folder are also compared. Without a staging folder, certificates are checked against the CA on the hosts.</maml:para>
-      <maml:para>During a CA rotation (Update-EtcdCertificateAuthority), a warning shows the current phase. Files that match that phase are not reported as differences.</maml:para>
-      <maml:para>The members are queried with the healthcheck-client certificate in the staging folder, unless you use -SkipMembership. A host that cannot be inspected causes an error, and -Quiet returns $false.</maml:para>
-      <maml:para>In a CI pipeline, use exit ([int](-not ($topology | Compare-EtcdCluster -Quiet))). Get-EtcdPlan shows the steps that would fix the files.</maml:para>
+      <maml:para>The cmdlet returns one row for each difference. If there are no differences, it returns nothing. The cmdlet changes nothing.</maml:para>
+      <maml:para>On each host, the cmdlet checks the files that the kubeadm HA etcd guide installs, including their owners and modes. For each certificate, it checks the names, the issuing CA, the expiration date and the private key. For the kubelet, it checks the systemd unit, the drop-in and the configuration file. For etcd, it checks the image and flags in the manifest, and the flags of the running process. It also looks for other files in the manifest folder.</maml:para>
+      <maml:para>The cmdlet checks that all hosts have the same etcd image digest, if crictl, ctr, podman or docker can report the digest.</maml:para>
+      <maml:para>The cmdlet also checks the files in the staging folder. If there is no staging folder, the cmdlet verifies the hosts' certificates against the CA certificate on the hosts.</maml:para>
+      <maml:para>The cmdlet compares the member names, peer URLs and cluster ID of the running cluster with the topology. To query etcd, it uses the healthcheck-client certificate in the staging folder. With -SkipMembership, the cmdlet does not query etcd.</maml:para>
+      <maml:para>During a CA rotation (Update-EtcdCertificateAuthority), the cmdlet writes a warning that says how far the rotation has progressed. Files that are correct for that point in the rotation are not reported as differences.</maml:para>
+      <maml:para>If a host cannot be inspected, the cmdlet reports an error. With -Quiet, the cmdlet then returns $false.</maml:para>
+      <maml:para>To fail a CI job on drift, run: exit ([int](-not ($topology | Compare-EtcdCluster -Quiet))). To see the steps that would correct the differing files, run Get-EtcdPlan.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
@@ -1428,7 +1430,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -1457,7 +1459,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -1493,7 +1495,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -1554,7 +1556,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -1583,7 +1585,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -1619,7 +1621,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -1682,7 +1684,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -1706,7 +1708,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -1742,7 +1744,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -1771,7 +1773,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -1808,7 +1810,7 @@
         <maml:title>---------- Example 2: Fail a job on drift ----------</maml:title>
         <dev:code>if (-not (Import-EtcdTopology ./etcd.yaml | Compare-EtcdCluster -Quiet)) { exit 1 }</dev:code>
         <dev:remarks>
-          <maml:para>Returns one Boolean for all clusters: $true if nothing differs. A warning also counts as a difference.</maml:para>
+          <maml:para>With -Quiet, the cmdlet returns a single Boolean, even if you pass several clusters. The value is $true only if nothing differs. A difference with the severity Warning also makes the value $false.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -1850,8 +1852,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>A member with inconsistent data still responds normally. If a majority agrees, the cmdlet identifies the member that differs, and Repair-EtcdMember can replace its data. Without a majority, the correct data cannot be determined. A member that does not respond is reported as Unknown.</maml:para>
-      <maml:para>The check reads every key on every member, so once a day is usually enough. The cmdlet changes nothing.</maml:para>
+      <maml:para>A member with inconsistent data still responds normally. If a majority of the members have the same hash, the cmdlet identifies any member whose hash differs. You can replace that member's data with Repair-EtcdMember. If no hash is shared by a majority, the cmdlet cannot tell which data is correct. A member that does not respond is reported as Unknown.</maml:para>
+      <maml:para>The check is expensive, because it reads every key on every member. Running it once a day is usually enough. The cmdlet changes nothing.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
@@ -1884,7 +1886,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -1959,7 +1961,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -2012,7 +2014,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -2078,9 +2080,9 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The hosts create these backups after you run Register-EtcdBackupSchedule. The cmdlet verifies each file and compares its hash with the members' hash, if they still have that revision. It also saves the current configuration of the hosts next to the snapshot.</maml:para>
-      <maml:para>The result is the same kind of backup that Backup-EtcdCluster creates. You can use it with Get-EtcdBackup, Remove-EtcdBackup and Protect-EtcdSnapshot.</maml:para>
-      <maml:para>etcd does not need to be running, so you can use this cmdlet to get the data of a stopped cluster. A backup that is already in the folder is returned but not downloaded again. Nothing on the hosts is changed.</maml:para>
+      <maml:para>The hosts create scheduled backups after you run Register-EtcdBackupSchedule. The cmdlet verifies each downloaded snapshot. If the members still have the snapshot's etcd revision, the cmdlet also checks that their data at that revision has the same hash as the snapshot's data. The current configuration of the hosts is saved next to the snapshot.</maml:para>
+      <maml:para>A downloaded backup has the same format as a backup from Backup-EtcdCluster. You can use it with Get-EtcdBackup, Remove-EtcdBackup and Protect-EtcdSnapshot.</maml:para>
+      <maml:para>etcd does not need to be running, so you can use this cmdlet to get the data of a stopped cluster. If a backup is already in the destination folder, the cmdlet returns that backup without downloading it again. Nothing on the hosts is changed.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -2137,7 +2139,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -2173,7 +2175,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -2270,7 +2272,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -2306,7 +2308,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -2403,7 +2405,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -2439,7 +2441,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -2492,7 +2494,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -2512,7 +2514,7 @@
         <maml:title>---------- Example 1: Download the newest backup ----------</maml:title>
         <dev:code>$topology | Copy-EtcdBackup ./backups</dev:code>
         <dev:remarks>
-          <maml:para>Use this in a scheduled task. Later runs download only new backups.</maml:para>
+          <maml:para>You can run this command as a scheduled task. Each time, it downloads only a backup that is not yet in ./backups.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -2558,10 +2560,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet copies three files to /etc/kubernetes/pki or -CertificatesDirectory: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). They are owned by root. The CA key is never copied. Each file is uploaded, verified, and then renamed into place. Files that are up to date are not changed.</maml:para>
-      <maml:para>The client certificate is that of the first member, or of the member that -Member names. Any member's certificate works. The cmdlet checks its chain, key, validity and usage before it connects to a host.</maml:para>
-      <maml:para>A host that has a different etcd CA is refused without -ReplaceCa, because its API server might use another etcd cluster.</maml:para>
-      <maml:para>Each host that has the files is recorded as a control plane host in the topology file and in the staging folder. Certificate renewal, CA rotation, status and reports then include it. To remove a host, delete it from controlPlane in the topology file. To remove the last one, write controlPlane: [].</maml:para>
+      <maml:para>The cmdlet copies three files: etcd/ca.crt (0644), apiserver-etcd-client.crt (0644) and apiserver-etcd-client.key (0600). The destination is /etc/kubernetes/pki, unless you specify -CertificatesDirectory. The files are owned by root. The CA key is never copied. Each file is uploaded, verified, and then renamed to its final name. Files that are up to date are not changed.</maml:para>
+      <maml:para>The staging folder has one API server client certificate for each member. An API server can use any of these certificates. The cmdlet copies the first member's certificate, unless you select another member with -Member. Before connecting to a host, the cmdlet checks the certificate's chain, private key, validity period and key usage.</maml:para>
+      <maml:para>If a host already has a different etcd CA certificate, the cmdlet refuses to change that host, because the host's API server might use another etcd cluster. Use -ReplaceCa to overwrite the CA certificate.</maml:para>
+      <maml:para>The cmdlet records each host that has the three files as a control plane host, both in the topology file and in the staging folder. The cmdlets for certificate renewal, CA rotation, status and reports then include that host. To stop managing a host, delete it from the controlPlane list in the topology file. If the list becomes empty, write controlPlane: [] in the file.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -2582,7 +2584,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="1" aliases="ComputerName">
           <maml:name>SshTarget</maml:name>
           <maml:description>
-            <maml:para>The control plane hosts, as [user@]host[:port] or objects from New-EtcdSshTarget. Omitted SSH settings come from the topology. The default is the control plane hosts in the topology.</maml:para>
+            <maml:para>The control plane hosts to copy the files to. Specify each host as [user@]host[:port] or as an object from New-EtcdSshTarget. SSH settings that you omit are taken from the topology. By default, the cmdlet uses the control plane hosts that the topology lists.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
           <dev:type>
@@ -2601,7 +2603,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>from the topology, or /etc/kubernetes/pki</dev:defaultValue>
+          <dev:defaultValue>the directory saved in the topology; if none, /etc/kubernetes/pki</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ReplaceCa</maml:name>
@@ -2629,7 +2631,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -2665,7 +2667,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -2714,7 +2716,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="0" aliases="ComputerName">
           <maml:name>SshTarget</maml:name>
           <maml:description>
-            <maml:para>The control plane hosts, as [user@]host[:port] or objects from New-EtcdSshTarget. Omitted SSH settings come from the topology. The default is the control plane hosts in the topology.</maml:para>
+            <maml:para>The control plane hosts to copy the files to. Specify each host as [user@]host[:port] or as an object from New-EtcdSshTarget. SSH settings that you omit are taken from the topology. By default, the cmdlet uses the control plane hosts that the topology lists.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
           <dev:type>
@@ -2745,7 +2747,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>from the topology, or /etc/kubernetes/pki</dev:defaultValue>
+          <dev:defaultValue>the directory saved in the topology; if none, /etc/kubernetes/pki</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ReplaceCa</maml:name>
@@ -2773,7 +2775,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -2809,7 +2811,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -2870,7 +2872,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="1" aliases="ComputerName">
         <maml:name>SshTarget</maml:name>
         <maml:description>
-          <maml:para>The control plane hosts, as [user@]host[:port] or objects from New-EtcdSshTarget. Omitted SSH settings come from the topology. The default is the control plane hosts in the topology.</maml:para>
+          <maml:para>The control plane hosts to copy the files to. Specify each host as [user@]host[:port] or as an object from New-EtcdSshTarget. SSH settings that you omit are taken from the topology. By default, the cmdlet uses the control plane hosts that the topology lists.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
         <dev:type>
@@ -2889,7 +2891,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>from the topology, or /etc/kubernetes/pki</dev:defaultValue>
+        <dev:defaultValue>the directory saved in the topology; if none, /etc/kubernetes/pki</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ReplaceCa</maml:name>
@@ -2918,7 +2920,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -2954,7 +2956,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -3007,7 +3009,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -3027,7 +3029,7 @@
         <maml:title>---------- Example 1: Copy the client files to the control plane ----------</maml:title>
         <dev:code>$topology | Copy-EtcdClientFiles -SshTarget ubuntu@10.0.0.10, ubuntu@10.0.0.11, ubuntu@10.0.0.12</dev:code>
         <dev:remarks>
-          <maml:para>Copies to three hosts in parallel and returns one row for each host.</maml:para>
+          <maml:para>Copies the files to three hosts in parallel, and returns one row for each host.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -3035,7 +3037,7 @@
         <maml:title>---------- Example 2: Copy the files and test the connection to every member ----------</maml:title>
         <dev:code>$topology | Copy-EtcdClientFiles -SshTarget ubuntu@10.0.0.10 | Test-EtcdClusterHealth -From ubuntu@10.0.0.10 -Client ApiServer</dev:code>
         <dev:remarks>
-          <maml:para>Queries every member from that host with the API server's client certificate.</maml:para>
+          <maml:para>Copies the files to 10.0.0.10. Then connects from that host to every member, using the API server's client certificate.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -3073,11 +3075,12 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet copies kubeadmcfg.yaml to the home directory of the SSH user, and the pki tree to the certificates directory. The pki files are owned by root, with mode 0600 for keys, 0644 for certificates and 0755 for directories.</maml:para>
-      <maml:para>Each file is uploaded to a private directory over one connection per host, verified, and then renamed into place. Files that are up to date are not changed. Certificates that have expired or do not match the CA or their key are refused before anything is copied, because a running etcd would use them immediately.</maml:para>
-      <maml:para>By default, the cmdlet prompts for confirmation only before it disrupts a running etcd.</maml:para>
-      <maml:para>The CA key is copied only to the member that caKeyHost in the topology names. If caKeyHost is not set and the cluster is new, the key is copied to the first member, which is then recorded as caKeyHost. If caKeyHost is not set for an existing cluster, no host gets the key.</maml:para>
-      <maml:para>A host that has a different CA is refused without -ReplaceCa. While etcd is running with that CA, the host is refused even with -ReplaceCa, because the members would no longer trust each other.</maml:para>
+      <maml:para>The cmdlet copies kubeadmcfg.yaml to the home directory of the SSH user. It copies the member's certificates and private keys to the host's certificates directory, where they are owned by root. Keys get mode 0600, certificates 0644, and directories 0755.</maml:para>
+      <maml:para>The cmdlet uses one SSH connection per host. Each file is first uploaded to a private directory on the host and verified, and is then moved to its final path. Files that are up to date are not changed.</maml:para>
+      <maml:para>The cmdlet checks the certificates before it copies anything, because a running etcd starts to use copied certificates immediately. The cmdlet refuses a certificate that has expired, was not signed by the CA, or does not match its private key.</maml:para>
+      <maml:para>By default, the cmdlet prompts for confirmation only before it stops or restarts a running etcd.</maml:para>
+      <maml:para>The CA key is copied to at most one member. The topology's caKeyHost setting names that member. If caKeyHost is not set and the cluster is new, the key is copied to the first member, and caKeyHost is set to that member. If caKeyHost is not set and the cluster already exists, no host gets the key.</maml:para>
+      <maml:para>If a host already has a different CA than the staging folder, the cmdlet refuses to change that host unless you specify -ReplaceCa. If etcd on the host is running with the different CA, the cmdlet refuses even with -ReplaceCa, because the members would no longer trust each other.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -3144,7 +3147,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -3180,7 +3183,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -3289,7 +3292,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -3325,7 +3328,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -3378,7 +3381,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -3389,7 +3392,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The files of one member on its host.</maml:para>
+          <maml:para>The result of copying a member's certificates, private keys and kubeadm configuration to the member's host.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -3406,7 +3409,7 @@
         <maml:title>---------- Example 2: Keep the key of the CA on the workstation ----------</maml:title>
         <dev:code>New-EtcdTopology $members -ExcludeCaKey | New-EtcdKubeadmConfig | New-EtcdCertificateAuthority | New-EtcdCertificateSet | Copy-EtcdMemberFiles</dev:code>
         <dev:remarks>
-          <maml:para>The CA's key stays on the workstation.</maml:para>
+          <maml:para>Because the topology is created with -ExcludeCaKey, the CA's private key is not copied to any host.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -3448,8 +3451,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed field order, so the same plan always produces the same file. It contains no secrets, only hashes of keys and certificates.</maml:para>
-      <maml:para>Use Import-EtcdPlan to read the file. Invoke-EtcdPlan refuses the plan if the hosts have changed since it was created.</maml:para>
+      <maml:para>The same plan always produces an identical file. The file has a fixed field order and LF line endings, and is encoded as UTF-8 without a byte order mark. It contains no secrets: keys and certificates appear only as hashes.</maml:para>
+      <maml:para>Use Import-EtcdPlan to read the file. Invoke-EtcdPlan refuses to run the plan if the hosts have changed since the plan was created.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -3492,7 +3495,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>PassThru</maml:name>
           <maml:description>
-            <maml:para>Returns the file that was written.</maml:para>
+            <maml:para>Writes an object for the saved plan file to the pipeline.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -3564,7 +3567,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>PassThru</maml:name>
         <maml:description>
-          <maml:para>Returns the file that was written.</maml:para>
+          <maml:para>Writes an object for the saved plan file to the pipeline.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -3605,7 +3608,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items that are already in the desired state have no step.</maml:para>
+          <maml:para>A plan: the list of steps that will change the workstation and the hosts. A plan is immutable and contains no secrets; private keys appear only as hashes. The plan has no step for a file or service that is already in the desired state.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -3625,7 +3628,7 @@
         <maml:title>---------- Example 1: Save a plan and run it later ----------</maml:title>
         <dev:code>$topology | Get-EtcdPlan | Export-EtcdPlan ./plan.json; Import-EtcdPlan ./plan.json | Invoke-EtcdPlan</dev:code>
         <dev:remarks>
-          <maml:para>Another person can run the second command at a later time.</maml:para>
+          <maml:para>The first pipeline saves the plan. The second pipeline runs the saved plan, and can be run later by another person.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -3663,11 +3666,11 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet inspects every host and queries every endpoint. It changes nothing on the hosts. The report starts with a summary: whether the cluster is healthy, what needs attention, and which certificate expires first.</maml:para>
-      <maml:para>The details include the topology; health with Raft terms and indexes; member and cluster IDs; the versions of etcd, the kubelet and the container runtime; the image digest; each certificate's serial number, names and expiration date; and each file's hash, owner and mode. The report also records who created it, where and when.</maml:para>
-      <maml:para>The report contains no secrets. It has only the hashes of key files and the names of extra environment variables, and it omits passwords in extra arguments. The HTML page is self-contained and works offline.</maml:para>
-      <maml:para>Unless you use -NoSchema, etcd-report.schema.json is written next to the JSON file. Within a major schemaVersion, keys are only added.</maml:para>
-      <maml:para>A host that cannot be inspected causes an error, and the report shows the reason. Without a client certificate, the health check is skipped with a warning. Use -CaPath, -CertificatePath and -KeyPath to provide one. The report always covers the whole cluster.</maml:para>
+      <maml:para>The cmdlet inspects every host and queries every etcd member. It changes nothing on the hosts. The report starts with a summary: whether the cluster is healthy, what needs attention, and which certificate expires first.</maml:para>
+      <maml:para>After the summary, the report shows the topology, the member and cluster IDs, and each member's health, Raft term and Raft index. It shows the digest of the etcd image and the versions of etcd, the kubelet and the container runtime. For each certificate, it lists the serial number, names and expiration date. For each inspected file, it lists the hash, owner and mode. The report also records who created it, where and when.</maml:para>
+      <maml:para>The report contains no secrets. For private key files, it shows only hashes. For extra environment variables, it shows only the names. Passwords in etcd's extra arguments are omitted. The HTML page is self-contained and works offline.</maml:para>
+      <maml:para>Unless you use -NoSchema, the cmdlet writes the JSON schema etcd-report.schema.json next to the JSON report. Future reports may have additional JSON properties. Existing properties are not removed or renamed unless the major number of the report's schemaVersion changes.</maml:para>
+      <maml:para>If a host cannot be inspected, the cmdlet writes an error, and the report shows the reason. If no etcd client certificate is available, the cmdlet skips the health check and writes a warning. To provide a client certificate, use -CaPath, -CertificatePath and -KeyPath. The report always covers the whole cluster.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -3798,7 +3801,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -3827,7 +3830,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -3924,7 +3927,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>Run</maml:name>
           <maml:description>
-            <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then includes the plan and the steps of that operation.</maml:para>
+            <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. If you pass such a result, the exported report also includes the plan and the steps of that operation.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdOperation</command:parameterValue>
           <dev:type>
@@ -4035,7 +4038,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -4064,7 +4067,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -4260,7 +4263,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -4289,7 +4292,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -4386,7 +4389,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
         <maml:name>Run</maml:name>
         <maml:description>
-          <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. The report then includes the plan and the steps of that operation.</maml:para>
+          <maml:para>The result of Install-EtcdCluster, Invoke-EtcdPlan or Update-EtcdCluster. If you pass such a result, the exported report also includes the plan and the steps of that operation.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdOperation</command:parameterValue>
         <dev:type>
@@ -4494,7 +4497,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -4518,7 +4521,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -4595,7 +4598,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
       <command:inputType>
@@ -4604,7 +4607,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -4632,7 +4635,7 @@
         <maml:title>---------- Example 2: Create a report without a staging folder ----------</maml:title>
         <dev:code>Import-EtcdTopology ./etcd.yaml | Export-EtcdReport -Path ./audit.html -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath ./client.key</dev:code>
         <dev:remarks>
-          <maml:para>Queries the endpoints as a client with this certificate.</maml:para>
+          <maml:para>Connects to the etcd members with the client certificate in client.crt.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -4682,11 +4685,12 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one string for all clusters. With -Path, it writes a file instead and replaces any existing file atomically.</maml:para>
-      <maml:para>A cmdlet cannot set $LASTEXITCODE, so the string has an ExitCode property for monitoring plugins. 0 means that all clusters are Ok. 1 (warning) means that a cluster is Degraded or AtRisk. 2 (critical) means that a cluster has lost its quorum or has an alarm. 3 (unknown) means that a cluster is Unknown and none is critical, or that there was no input.</maml:para>
-      <maml:para>JSON: schemaVersion stays 1 as long as keys are only added. clusters has one object for each cluster, the most severe first. Its keys are cluster (the name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize, dbSizeQuota (bytes), lag (entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (of the query). Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</maml:para>
-      <maml:para>Prometheus: the gauges are named etcdha_cluster_… and have the labels cluster and endpoint. Unknown values have no sample. etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use etcdha_cluster_checked_timestamp_seconds to detect a file that is no longer updated.</maml:para>
-      <maml:para>Nagios: the first line has the number of clusters in each state. Its performance data has the lowest fault tolerance, the largest lag, the fullest database, and the days until the first certificate expires. With several clusters, one more line follows for each cluster that is not Ok.</maml:para>
+      <maml:para>The cmdlet returns one string for all clusters. With -Path, the cmdlet writes the text to a file instead. An existing file is replaced atomically.</maml:para>
+      <maml:para>A cmdlet cannot set $LASTEXITCODE, so the returned string has an ExitCode property for monitoring plugins. Exit code 0 means that all clusters are Ok. Exit code 1 (warning) means that a cluster is Degraded or AtRisk. Exit code 2 (critical) means that a cluster has lost its quorum or has an alarm. Exit code 3 (unknown) means that a cluster's state is Unknown and no cluster is critical. The exit code is also 3 if the cmdlet received no input.</maml:para>
+      <maml:para>The JSON output has a key named schemaVersion. Its value stays 1 as long as later EtcdHa releases only add keys. The key named clusters holds one object for each cluster, starting with the cluster in the worst state. Unknown values are null. Times are in UTC, such as 2026-12-23T08:15:00Z.</maml:para>
+      <maml:para>Each JSON cluster object has these keys: cluster (the cluster's name), endpoint (the first member's client URL), clusterId, state, reason, healthy, voters, faultTolerance, leader, versions, advisories, dbSize and dbSizeQuota (in bytes), lag (in Raft entries), certificateNotAfter, verifiedBackup, backupSchedule, alarms, pendingMembers, and time (when the cluster was queried).</maml:para>
+      <maml:para>The Prometheus output consists of gauges whose names start with etcdha_cluster_. The gauges have two labels, "cluster" and "endpoint". A sample is omitted if its value is unknown. The gauge etcdha_cluster_state is 0 for Ok, 1 for Degraded, 2 for AtRisk, 3 for Unknown, and 4 for NoQuorum. Use the gauge etcdha_cluster_checked_timestamp_seconds to detect a metrics file that is no longer updated.</maml:para>
+      <maml:para>The first line of the Nagios output shows the number of clusters in each state. The performance data on that line shows the lowest fault tolerance, the largest replication lag, the usage of the fullest database, and the days until the first certificate expires. If there are several clusters, one more line follows for each cluster that is not Ok.</maml:para>
       <maml:para>See about_EtcdHa_UnattendedJobs.</maml:para>
     </maml:description>
     <command:syntax>
@@ -4736,7 +4740,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>PassThru</maml:name>
           <maml:description>
-            <maml:para>Returns the file that was written.</maml:para>
+            <maml:para>Returns an object for the file that the cmdlet wrote.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -4808,7 +4812,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>PassThru</maml:name>
         <maml:description>
-          <maml:para>Returns the file that was written.</maml:para>
+          <maml:para>Returns an object for the file that the cmdlet wrote.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -4878,7 +4882,7 @@
         <maml:title>---------- Example 1: Write a Nagios plugin ----------</maml:title>
         <dev:code>trap { "ETCD UNKNOWN - $_"; exit 3 }; $status = Get-Item ./etcd.yaml | Get-EtcdCluster -ErrorVariable failed | Export-EtcdStatus -Format Nagios; if ($failed -and $status.ExitCode -ne 2) { "ETCD UNKNOWN - $failed"; exit 3 }; $status; exit $status.ExitCode</dev:code>
         <dev:remarks>
-          <maml:para>Save this as a script and run it with pwsh -File. It prints the status and exits with 0, 1, 2 or 3. It also exits with 3 if the module or a topology cannot be loaded.</maml:para>
+          <maml:para>Save this code as a script and run it with pwsh -File. The script prints the status and exits with 0, 1, 2 or 3. If the module or a topology cannot be loaded, the script exits with 3.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -4886,7 +4890,7 @@
         <maml:title>---------- Example 2: Export metrics for Prometheus ----------</maml:title>
         <dev:code>$topology | Get-EtcdCluster | Export-EtcdStatus -Format Prometheus -Path ./etcd.prom</dev:code>
         <dev:remarks>
-          <maml:para>Run this every minute and write to node_exporter's --collector.textfile.directory. A cluster whose topology cannot be read has no samples, so also alert on absent(etcdha_cluster_state).</maml:para>
+          <maml:para>Run this command every minute, with a path in node_exporter's --collector.textfile.directory. If a cluster's topology cannot be read, the file has no samples for that cluster. To detect this, also alert on absent(etcdha_cluster_state).</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -4937,8 +4941,8 @@
     </command:details>
     <maml:description>
       <maml:para>The file is UTF-8 without a byte order mark, with LF line endings and a fixed key order. It contains only values that differ from the defaults, and no secrets. The same topology always produces the same file.</maml:para>
-      <maml:para>Unless you use -NoSchema, the cmdlet also writes etcd-topology.schema.json next to the file, for use by editors.</maml:para>
-      <maml:para>An existing file that describes the same topology is not changed. With -Force, a file that describes another topology is edited in place and keeps its comments and line endings.</maml:para>
+      <maml:para>Unless you use -NoSchema, the cmdlet also writes the JSON schema etcd-topology.schema.json to the same folder. Text editors can use the schema to validate the YAML file.</maml:para>
+      <maml:para>If the YAML file already exists and describes the same topology, it is not changed. If the file describes a different topology, use -Force to update it. The cmdlet then edits the file in place and keeps the file's comments and line endings.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5117,7 +5121,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -5171,15 +5175,15 @@
       <command:verb>Format</command:verb>
       <command:noun>EtcdHealth</command:noun>
       <maml:description>
-        <maml:para>Formats health results like etcdctl output, with its exit code, for scripts that were written for etcdctl.</maml:para>
+        <maml:para>Converts health check results into the text and exit code that etcdctl would produce, for scripts that expect etcdctl.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The style V3 matches etcdctl endpoint health: "… is healthy: successfully committed proposal: took = 12.1ms", followed by "Error: unhealthy cluster" if an endpoint is unhealthy. The exit code is 0 or 1. -Output corresponds to the -w option.</maml:para>
-      <maml:para>The style V2 matches etcdctl cluster-health in the old kubeadm guide. It has one line for each member, sorted by ID, followed by "cluster is healthy", "cluster is degraded" or "cluster is unavailable". The exit code is 0 or 5.</maml:para>
-      <maml:para>The cmdlet returns one object for all input. Lines contains the text. ExitCode contains the exit code for your script, because a cmdlet cannot set $LASTEXITCODE.</maml:para>
-      <maml:para>ErrorLines contains what etcdctl writes to standard error: V3's unhealthy endpoints and its last line. OutputLines contains the rest.</maml:para>
-      <maml:para>The text matches etcdctl, except that the reason for a failure can be more detailed. Endpoints are listed in topology order. Empty input counts as unhealthy.</maml:para>
+      <maml:para>With -Style V3, the text matches the output of "etcdctl endpoint health". Each healthy endpoint gets a line such as "… is healthy: successfully committed proposal: took = 12.1ms". If any endpoint is unhealthy, the last line is "Error: unhealthy cluster". The exit code is 0 on success and 1 on failure. The -Output parameter corresponds to etcdctl's -w option.</maml:para>
+      <maml:para>With -Style V2, the text matches the output of "etcdctl cluster-health", the command that older versions of the kubeadm HA etcd guide used. The text has one line for each member, sorted by member ID. The last line is "cluster is healthy", "cluster is degraded" or "cluster is unavailable". The exit code is 0 on success and 5 on failure.</maml:para>
+      <maml:para>The cmdlet combines all input into one output object. The object's Lines property contains the full text. The ExitCode property contains the exit code. A cmdlet cannot set $LASTEXITCODE, so your script must read ExitCode instead.</maml:para>
+      <maml:para>The ErrorLines property contains the lines that etcdctl writes to standard error. With -Style V3, these are the lines for unhealthy endpoints and the final error line. The OutputLines property contains the lines that etcdctl writes to standard output.</maml:para>
+      <maml:para>The reason for a failure can be more detailed than in etcdctl's output. With -Style V3, endpoints are listed in the order of the members in the topology. If the cmdlet receives no input, it reports the cluster as unhealthy.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5293,10 +5297,10 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: Print the health as in the old kubeadm guide ----------</maml:title>
+        <maml:title>---------- Example 1: Print the health in the format of etcdctl cluster-health ----------</maml:title>
         <dev:code>$topology | Test-EtcdClusterHealth | Format-EtcdHealth -Style V2</dev:code>
         <dev:remarks>
-          <maml:para>Prints one line for each member, followed by "cluster is healthy".</maml:para>
+          <maml:para>Prints one line for each member. If all members are healthy, the last line is "cluster is healthy".</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5304,7 +5308,7 @@
         <maml:title>---------- Example 2: Exit a script with the exit code of etcdctl ----------</maml:title>
         <dev:code>$health = $topology | Test-EtcdClusterHealth | Format-EtcdHealth; $health.Lines; exit $health.ExitCode</dev:code>
         <dev:remarks>
-          <maml:para>Prints the same text as etcdctl endpoint health and exits with 0 or 1.</maml:para>
+          <maml:para>Prints the same text as "etcdctl endpoint health". The script exits with 0 if all endpoints are healthy, and with 1 otherwise.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5312,7 +5316,7 @@
         <maml:title>---------- Example 3: Produce JSON in the format of etcdctl ----------</maml:title>
         <dev:code>($topology | Test-EtcdClusterHealth | Format-EtcdHealth -Output Json).OutputLines | ConvertFrom-Json</dev:code>
         <dev:remarks>
-          <maml:para>The JSON matches etcdctl endpoint health -w json.</maml:para>
+          <maml:para>Parses JSON that matches the output of "etcdctl endpoint health -w json".</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5350,11 +5354,11 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdAlarm</command:noun>
       <maml:description>
-        <maml:para>Gets the active alarms of a cluster, with the affected member, the meaning, and the remedy.</maml:para>
+        <maml:para>Gets the active alarms of a cluster. Each alarm shows the affected member, what the alarm means, and how to fix it.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>An alarm on one member blocks writes on the whole cluster. It stays active until it is cleared, even if its cause is gone. If there is no alarm, the cmdlet returns nothing. It changes nothing.</maml:para>
+      <maml:para>An alarm on one member blocks writes on the whole cluster. An alarm stays active until it is cleared, even if its cause is gone. If there is no alarm, the cmdlet returns nothing. The cmdlet does not change the cluster.</maml:para>
       <maml:para>See about_EtcdHa_DatabaseFullDefrag.</maml:para>
     </maml:description>
     <command:syntax>
@@ -5387,7 +5391,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -5462,7 +5466,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -5515,7 +5519,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -5535,7 +5539,7 @@
         <maml:title>---------- Example 1: Check for alarms ----------</maml:title>
         <dev:code>$topology | Get-EtcdAlarm</dev:code>
         <dev:remarks>
-          <maml:para>NoSpace means that a database has reached its quota. Corrupt means that a member's data differs from the other members' data.</maml:para>
+          <maml:para>Lists the active alarms. A NoSpace alarm means that a member's database has reached its quota. A Corrupt alarm means that a member's data differs from the other members' data.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5569,11 +5573,11 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdBackup</command:noun>
       <maml:description>
-        <maml:para>Lists the backups in a folder, newest first, with their cluster and whether they are verified and complete.</maml:para>
+        <maml:para>Lists the backups in a folder, newest first, and shows each backup's cluster and whether it is verified and complete.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet reads the metadata that Backup-EtcdCluster recorded and checks the file sizes. To verify the content of a snapshot again, use Test-EtcdSnapshot. Snapshots without this metadata are not listed.</maml:para>
+      <maml:para>The cmdlet reads the metadata that Backup-EtcdCluster recorded for each backup, and checks the sizes of the backup's files. Snapshots that have no such metadata are not listed. To verify the content of a snapshot again, use Test-EtcdSnapshot.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -5680,7 +5684,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The State property is Ok only if every host was inspected and has no problem. Stale means that the newest backup is more than two backup intervals old. Failing means that the last backup attempt on a host failed, but a backup from the last two intervals exists. Missing means that a host has no backup schedule. Unknown means that a host could not be inspected.</maml:para>
+      <maml:para>The State property of the output is Ok only if every host was inspected and has no problem. The state Stale means that the newest backup is more than two backup intervals old. The state Failing means that the last backup attempt on a host failed, but a backup from the last two intervals exists. The state Missing means that a host has no backup schedule. The state Unknown means that a host could not be inspected.</maml:para>
       <maml:para>The Hosts property has the status of each host. To see the last backup attempt on a host, run systemctl status etcdha-backup there. The cmdlet changes nothing.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
@@ -5714,7 +5718,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -5789,7 +5793,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -5842,7 +5846,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -5870,7 +5874,7 @@
         <maml:title>---------- Example 2: Show the backup status of each host ----------</maml:title>
         <dev:code>($topology | Get-EtcdBackupSchedule).Hosts</dev:code>
         <dev:remarks>
-          <maml:para>It is normal for the host of a follower to have only old backups, or none.</maml:para>
+          <maml:para>The leader's host normally takes the backups. A follower's host may therefore have only old backups, or none.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -5908,12 +5912,12 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one row for each certificate and location, sorted by expiration date. It checks the staging folder, the files on the hosts, and the files that API servers use for etcd. On the hosts, it reads the paths that etcd is configured to use, or else kubeadm's default paths.</maml:para>
-      <maml:para>It also checks the certificates that each member presents on its client port and peer port. If the workstation cannot reach these ports, the cmdlet connects through SSH.</maml:para>
-      <maml:para>The API servers are those on the topology's control plane hosts. If the topology lists none, a warning says that their certificate was not checked.</maml:para>
-      <maml:para>The cmdlet needs no quorum and no client certificate, so it works when all certificates have expired. Private keys stay on the hosts; a host reports only whether a key matches its certificate.</maml:para>
-      <maml:para>A host that cannot be inspected causes an error. A member that does not respond is returned as a row. Neither delays the other results for longer than -Timeout.</maml:para>
-      <maml:para>State is the most severe of the Findings, such as Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch or ServedMismatch. ServedMismatch means that the file was renewed but the process still presents another certificate.</maml:para>
+      <maml:para>The cmdlet returns one row for each copy of each certificate, sorted by expiration date. It checks the certificates in the staging folder, the certificates on the etcd hosts, and the certificates that the API servers use to connect to etcd. On an etcd host, the cmdlet reads the certificate paths from etcd's configuration. If etcd is not configured there, the cmdlet uses kubeadm's default paths.</maml:para>
+      <maml:para>The cmdlet also checks the certificates that each member presents on its client port and peer port. If the workstation cannot reach these ports, the cmdlet connects through SSH.</maml:para>
+      <maml:para>The cmdlet looks for API servers on the control plane hosts that the topology lists. If the topology lists no control plane host, the cmdlet warns that the client certificate of the API servers was not checked.</maml:para>
+      <maml:para>The cmdlet needs no quorum and no client certificate, so it works even if all certificates have expired. Private keys stay on the hosts; a host reports only whether a key matches its certificate.</maml:para>
+      <maml:para>If a host cannot be inspected, the cmdlet reports an error. If a member does not respond on its ports, the cmdlet returns a row that says so. In both cases, the cmdlet waits no longer than -Timeout, and still returns the other certificates.</maml:para>
+      <maml:para>The Findings property of each row lists the certificate's problems, such as Expired, Expiring, Missing, Unreadable, WrongCa, KeyMismatch or ServedMismatch. The State property shows the most severe problem. ServedMismatch means that the certificate file was renewed, but the running process still presents a different certificate.</maml:para>
       <maml:para>etcd checks certificates only when a connection is opened. A cluster with expired certificates can therefore stay healthy until its members reconnect.</maml:para>
       <maml:para>See about_EtcdHa_RenewExpiredCertificates.</maml:para>
     </maml:description>
@@ -5971,7 +5975,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -6007,7 +6011,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -6046,7 +6050,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if every host was inspected, no certificate has a problem, and none expires within -Within (30 days by default).</maml:para>
+            <maml:para>Returns one Boolean instead of the list of certificates. The result is $true if every host was inspected, no certificate has a problem, and no certificate expires within the -Within period (30 days by default).</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6093,7 +6097,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -6129,7 +6133,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -6168,7 +6172,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if every host was inspected, no certificate has a problem, and none expires within -Within (30 days by default).</maml:para>
+          <maml:para>Returns one Boolean instead of the list of certificates. The result is $true if every host was inspected, no certificate has a problem, and no certificate expires within the -Within period (30 days by default).</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -6216,7 +6220,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -6252,7 +6256,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -6281,7 +6285,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -6318,7 +6322,7 @@
         <maml:title>---------- Example 2: List only the control plane certificates ----------</maml:title>
         <dev:code>$topology | Get-EtcdCertificate | Where-Object Source -EQ ControlPlane</dev:code>
         <dev:remarks>
-          <maml:para>Returns the client certificate of the API servers and the CA that they trust.</maml:para>
+          <maml:para>Returns the etcd client certificate of the API servers, and the CA certificate that the API servers trust for etcd.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6326,7 +6330,7 @@
         <maml:title>---------- Example 3: Fail a nightly job before a certificate expires ----------</maml:title>
         <dev:code>if (-not (Import-EtcdTopology ./etcd.yaml | Get-EtcdCertificate -Quiet -Within 30d)) { exit 1 }</dev:code>
         <dev:remarks>
-          <maml:para>Returns $true if every certificate is valid and none expires within 30 days.</maml:para>
+          <maml:para>With -Quiet, the cmdlet returns $true if every certificate is valid and none expires within 30 days. If it returns $false, the job exits with code 1.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6365,10 +6369,11 @@
     </command:details>
     <maml:description>
       <maml:para>The default view is a summary of each cluster, with its problems and the commands to run next. Format-Table shows one row per cluster, and Format-List shows all properties. The Quorum property has the details of the quorum and of each member.</maml:para>
-      <maml:para>A cluster of n voters needs n / 2 + 1 healthy voters for quorum. State is one of these values. Ok: all members are healthy, the cluster tolerates a failure, and there is no other problem. Degraded: the cluster tolerates a failure, but has a problem. AtRisk: one more failure stops the cluster, or an alarm blocks writes. NoQuorum: the cluster has lost quorum. Unknown: the state could not be determined, or a different cluster answered.</maml:para>
-      <maml:para>These are problems: a member is unhealthy, is not a voter yet, or is 5000 entries behind; the members run different minor versions; a database has reached 80% of its quota; a certificate expires within 30 days. The command checks the CA certificate and the server certificates. It also checks the peer certificates if the peer port (2380) is reachable from this computer.</maml:para>
-      <maml:para>If the topology has a backup schedule, missing, failing or stale backups are a problem (see Get-EtcdBackupSchedule). If the topology lists control plane hosts, an API server certificate that is invalid, expires within 30 days or cannot be checked is a problem. Both checks log in to the hosts.</maml:para>
-      <maml:para>The command changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder. Use -ThroughSsh if the client port is not reachable from this computer, or if the staging folder has no client certificate, for example after Import-EtcdCluster. A cluster that does not answer within the timeout is Unknown, and does not delay the other clusters. A topology that cannot be read causes a non-terminating error.</maml:para>
+      <maml:para>A cluster of n voting members needs n / 2 + 1 healthy voting members for quorum.</maml:para>
+      <maml:para>The State property has one of five values. Ok means that all members are healthy, the cluster tolerates the failure of a member, and no problem was found. Degraded means that the cluster tolerates the failure of a member, but has a problem. AtRisk means that one more member failure would stop the cluster, or that an etcd alarm blocks writes. NoQuorum means that the cluster has lost quorum. Unknown means that the state could not be determined, or that the members' addresses belong to a different cluster.</maml:para>
+      <maml:para>The cmdlet reports a problem if a member is unhealthy, is still a learner, or lags by 5000 Raft log entries. It also reports a problem if the members run different minor versions of etcd, if a database has reached 80% of its quota, or if a certificate expires within 30 days. The expiry check covers the CA certificate and the server certificates. It also covers the peer certificates if the peer port (2380) is reachable from this computer.</maml:para>
+      <maml:para>If the topology has a backup schedule, the cmdlet also reports missing, failing or stale backups (see Get-EtcdBackupSchedule). If the topology lists control plane hosts, the cmdlet also reports an API server certificate that is invalid, expires within 30 days or cannot be checked. For these two checks, the cmdlet logs in to the hosts over SSH.</maml:para>
+      <maml:para>The cmdlet changes nothing. It queries etcd with the healthcheck-client certificate from the staging folder. Use -ThroughSsh if etcd's client port is not reachable from this computer. Also use -ThroughSsh if the staging folder has no client certificate, for example after Import-EtcdCluster. If a cluster does not answer within -Timeout, its state is Unknown. A slow cluster does not delay the other clusters. If a topology cannot be read, the cmdlet writes a non-terminating error.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -6400,7 +6405,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ThroughSsh</maml:name>
           <maml:description>
-            <maml:para>Connects to the members through SSH. The cmdlet logs in to the hosts only if this switch or the topology's throughSsh is set. If the staging folder has no client certificate, the certificate on a member's host is used. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.</maml:para>
+            <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect. If the staging folder has no client certificate, the cmdlet then reads a client certificate from a member's host. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -6435,7 +6440,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -6510,7 +6515,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ThroughSsh</maml:name>
         <maml:description>
-          <maml:para>Connects to the members through SSH. The cmdlet logs in to the hosts only if this switch or the topology's throughSsh is set. If the staging folder has no client certificate, the certificate on a member's host is used. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.</maml:para>
+          <maml:para>Connects to the members' etcd ports through SSH instead of directly. Setting throughSsh in the topology has the same effect. If the staging folder has no client certificate, the cmdlet then reads a client certificate from a member's host. If your SSH key is encrypted, pass -KeyPassphrase, because time spent at a passphrase prompt counts toward -Timeout.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -6546,7 +6551,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -6599,7 +6604,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -6619,7 +6624,7 @@
         <maml:title>---------- Example 1: Check the health of a cluster ----------</maml:title>
         <dev:code>$topology | Get-EtcdCluster</dev:code>
         <dev:remarks>
-          <maml:para>Shows the state, all members, the problems and the next steps.</maml:para>
+          <maml:para>Shows the cluster's state, members and problems, and the commands to run next.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6627,7 +6632,7 @@
         <maml:title>---------- Example 2: List all clusters, the worst state first ----------</maml:title>
         <dev:code>Get-ChildItem ./clusters/*/etcd.yaml | Get-EtcdCluster | Sort-Object State -Descending | Format-Table</dev:code>
         <dev:remarks>
-          <maml:para>Shows one row per cluster. Each folder holds the topology file and the staging folder of one cluster.</maml:para>
+          <maml:para>Shows one row per cluster. In this example, each folder under ./clusters holds the topology file and the staging folder of one cluster.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6635,7 +6640,7 @@
         <maml:title>---------- Example 3: Check the quorum before you shut down a host ----------</maml:title>
         <dev:code>($topology | Get-EtcdCluster).Quorum</dev:code>
         <dev:remarks>
-          <maml:para>Shows how many members can fail at the same time. Test-EtcdQuorum checks whether a specific member can be stopped.</maml:para>
+          <maml:para>Shows how many members can fail at the same time without loss of quorum. To check whether a specific member can be stopped, use Test-EtcdQuorum.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6643,7 +6648,7 @@
         <maml:title>---------- Example 4: Find the clusters that have no verified backup from today ----------</maml:title>
         <dev:code>$topology | Get-EtcdCluster -BackupPath . | Where-Object VerifiedBackup -LT (Get-Date).Date</dev:code>
         <dev:remarks>
-          <maml:para>The result includes clusters without any backup, because an empty VerifiedBackup is less than any date.</maml:para>
+          <maml:para>The output also includes clusters that have no backup at all. Their VerifiedBackup property is empty, and PowerShell treats an empty value as less than any date.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6681,13 +6686,13 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdImage</command:noun>
       <maml:description>
-        <maml:para>Gets the etcd image of a topology or a Kubernetes version, as kubeadm config images list prints it.</maml:para>
+        <maml:para>Gets the etcd image for a topology or a Kubernetes version. The image is the same one that the command "kubeadm config images list" prints.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>By default, the cmdlet connects to nothing. The repository and tag come from a built-in table of Kubernetes 1.13 to 1.37, by minor and patch version. Use the result to pull or mirror the image before the hosts need it.</maml:para>
-      <maml:para>With -From, the cmdlet runs kubeadm on a host instead. Use this for a Kubernetes version that is newer than this module, and pass the tag to New-EtcdTopology as -ImageTag.</maml:para>
-      <maml:para>-All returns every image of the Kubernetes version in kubeadm's order: the control plane images, CoreDNS, pause and etcd.</maml:para>
+      <maml:para>By default, the cmdlet works offline. It looks up the image repository and tag in a built-in table. The table covers Kubernetes 1.13 to 1.37, including differences between patch versions. Use the returned image name to pull or mirror the image before the hosts need it.</maml:para>
+      <maml:para>With -From, the cmdlet runs kubeadm on the specified host instead of using the table. Use -From for a Kubernetes version that was released after this module. Then pass the returned image tag to New-EtcdTopology as -ImageTag.</maml:para>
+      <maml:para>With -All, the cmdlet returns every image of the Kubernetes version, in the same order as kubeadm: the control plane images, CoreDNS, pause and etcd.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -6714,7 +6719,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>registry.k8s.io; k8s.gcr.io before 1.25</dev:defaultValue>
+          <dev:defaultValue>registry.k8s.io, or k8s.gcr.io for Kubernetes versions before 1.25</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>All</maml:name>
@@ -6763,7 +6768,7 @@
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest version verified against kubeadm</dev:defaultValue>
+          <dev:defaultValue>the newest Kubernetes version that EtcdHa knows</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>All</maml:name>
@@ -6800,7 +6805,7 @@
             <maml:name>String[]</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest version verified against kubeadm</dev:defaultValue>
+          <dev:defaultValue>the newest Kubernetes version that EtcdHa knows</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ImageRepository</maml:name>
@@ -6812,7 +6817,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>registry.k8s.io; k8s.gcr.io before 1.25</dev:defaultValue>
+          <dev:defaultValue>registry.k8s.io, or k8s.gcr.io for Kubernetes versions before 1.25</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>All</maml:name>
@@ -6861,7 +6866,7 @@
           <maml:name>String[]</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>the newest version verified against kubeadm</dev:defaultValue>
+        <dev:defaultValue>the newest Kubernetes version that EtcdHa knows</dev:defaultValue>
       </command:parameter>
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>From</maml:name>
@@ -6885,7 +6890,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>registry.k8s.io; k8s.gcr.io before 1.25</dev:defaultValue>
+        <dev:defaultValue>registry.k8s.io, or k8s.gcr.io for Kubernetes versions before 1.25</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>All</maml:name>
@@ -6919,7 +6924,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -6944,10 +6949,10 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: List all images of a version in a mirror ----------</maml:title>
+        <maml:title>---------- Example 2: List all images of a Kubernetes version, using a mirror registry ----------</maml:title>
         <dev:code>Get-EtcdImage -KubernetesVersion v1.33.13 -ImageRepository registry.example.com/k8s -All | ForEach-Object Image</dev:code>
         <dev:remarks>
-          <maml:para>Prints what kubeadm config images list --kubernetes-version v1.33.13 --image-repository registry.example.com/k8s prints.</maml:para>
+          <maml:para>Prints the same images as the command "kubeadm config images list" with this Kubernetes version and image repository.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6955,7 +6960,7 @@
         <maml:title>---------- Example 3: Get the tag for a Kubernetes version that is newer than this module ----------</maml:title>
         <dev:code>$tag = (Get-EtcdImage -From ubuntu@10.0.0.6 -KubernetesVersion v1.99.0).Tag</dev:code>
         <dev:remarks>
-          <maml:para>Runs kubeadm config images list on the host. Give the tag to New-EtcdTopology as -ImageTag.</maml:para>
+          <maml:para>Runs "kubeadm config images list" on the host 10.0.0.6. Pass $tag to New-EtcdTopology as -ImageTag.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -6989,12 +6994,12 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdMember</command:noun>
       <maml:description>
-        <maml:para>Lists the members of a running cluster with their state and the cmdlet that fixes any problem.</maml:para>
+        <maml:para>Lists the members of a running cluster, shows the state of each member, and names the cmdlet that fixes each problem.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet combines etcd's member list with information from the hosts. It distinguishes members that never started, fail at every start, or are learners that wait for promotion. It also distinguishes members that are down from members that lost their data, and reports members that are only in the cluster or only in the topology.</maml:para>
-      <maml:para>Use Format-List * to see the IDs, the peer URLs, the container, and the owner of the data on the host. The cmdlet changes nothing.</maml:para>
+      <maml:para>The cmdlet combines etcd's member list with information from the hosts. The state of a member shows whether the member has never started, fails at every start, is down, or has lost its data. The state also identifies learners that are waiting for promotion. A member is listed even if it is missing from etcd's member list or from the topology.</maml:para>
+      <maml:para>Pipe the output to Format-List * to see more properties, such as the IDs, the peer URLs and the etcd container. These properties also show whether the etcd data on the host belongs to the member. The cmdlet changes nothing.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
@@ -7027,7 +7032,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -7063,7 +7068,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -7114,7 +7119,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -7150,7 +7155,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -7179,7 +7184,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -7245,13 +7250,13 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdMemberIdentity</command:noun>
       <maml:description>
-        <maml:para>Computes the member IDs, cluster ID, URLs and image from a topology, even before the cluster exists.</maml:para>
+        <maml:para>Computes a cluster's member IDs, cluster ID, member URLs and etcd image name from its topology. The cluster does not have to exist yet.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>etcd derives a member ID from the peer URLs and the initial-cluster-token, and the cluster ID from the member IDs. You can compare the computed IDs with those in etcdctl output, logs, or Test-EtcdClusterHealth.</maml:para>
-      <maml:para>A cluster keeps the ID that it got at bootstrap. The ID of a member that was added later cannot be computed.</maml:para>
-      <maml:para>The topology comes from the pipeline, from a file, or by default from the staging folder. If the topology has no token yet, the token in the staging folder is used; without a token, there are no IDs. You can pipe the result to any cmdlet that takes a topology.</maml:para>
+      <maml:para>etcd derives each member ID from the member's peer URLs and the initial-cluster-token. It derives the cluster ID from the member IDs. You can compare the computed IDs with the IDs that etcdctl, the etcd logs and Test-EtcdClusterHealth show.</maml:para>
+      <maml:para>A cluster keeps the ID that it got at bootstrap. The ID of a member that was added after bootstrap cannot be computed.</maml:para>
+      <maml:para>You can pipe in a topology or specify a topology file. By default, the cmdlet reads the topology from the staging folder. If the topology has no initial-cluster-token yet, the cmdlet uses the token in the staging folder. If that folder has no token either, the cmdlet cannot compute the IDs. You can pipe the output to any cmdlet that takes a topology.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -7259,7 +7264,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.</maml:para>
+            <maml:para>The staging folder to read the topology from. If you pass a topology to the cmdlet, the cmdlet reads only the initial-cluster-token from this folder. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7286,7 +7291,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.</maml:para>
+            <maml:para>The staging folder to read the topology from. If you pass a topology to the cmdlet, the cmdlet reads only the initial-cluster-token from this folder. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7313,7 +7318,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>StagingPath</maml:name>
           <maml:description>
-            <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.</maml:para>
+            <maml:para>The staging folder to read the topology from. If you pass a topology to the cmdlet, the cmdlet reads only the initial-cluster-token from this folder. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -7352,7 +7357,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StagingPath</maml:name>
         <maml:description>
-          <maml:para>The staging folder to read the topology from. If you pass a topology, only the initial-cluster-token is read from the folder. The default is the folder etcd-staging next to the topology file. Without a topology file, the default is ./etcd-staging.</maml:para>
+          <maml:para>The staging folder to read the topology from. If you pass a topology to the cmdlet, the cmdlet reads only the initial-cluster-token from this folder. The default is the folder etcd-staging next to the topology file. If there is no topology file, the default is ./etcd-staging.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -7369,7 +7374,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -7439,14 +7444,14 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdPlan</command:noun>
       <maml:description>
-        <maml:para>Previews every change that an installation would make on the workstation and on the hosts.</maml:para>
+        <maml:para>Previews every change that installing the etcd cluster would make on the workstation and on the hosts.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet inspects all hosts in parallel, with one connection and one round trip each. It compares them with the result of New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod. It changes nothing. Anything that is already up to date has no step. The plan also warns about known advisories for the etcd version.</maml:para>
-      <maml:para>Each step shows the host, the path or unit, the reason, and the hash, owner and mode before and after. It also shows the diff of a replaced text file, any restart of a unit or a running etcd, and the effect on the quorum.</maml:para>
-      <maml:para>Keys and certificates appear only as hashes, and have no hash if they do not exist yet. For a new cluster, the initial-cluster-token is generated and stored in the plan.</maml:para>
-      <maml:para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. Use -Member to exclude the host. Pass the plan to Invoke-EtcdPlan, or save it with Export-EtcdPlan.</maml:para>
+      <maml:para>The cmdlet changes nothing. It inspects all hosts in parallel, with one SSH connection and one round trip per host. It compares each host with the state that the following cmdlets would produce: New-EtcdKubeadmConfig, New-EtcdCertificateSet, Install-EtcdKubeletService, Copy-EtcdMemberFiles and Install-EtcdStaticPod. The cmdlet returns a plan that has one step for each necessary change. The plan also warns about known advisories for the etcd version.</maml:para>
+      <maml:para>Each step shows the host, the path or systemd unit to change, and the reason for the change. For a file, the step shows the hash, owner and mode before and after the change. For a text file that will be replaced, the step also shows a diff. A step also shows whether it restarts a systemd unit or a running etcd, and how it affects the quorum.</maml:para>
+      <maml:para>The plan contains only the hashes of keys and certificates, not their content. A key or certificate that does not exist yet has no hash. For a new cluster, the cmdlet generates the initial-cluster-token and stores it in the plan.</maml:para>
+      <maml:para>If a host cannot be inspected or fails a check, the cmdlet reports an error for that host and returns no plan. To get a plan without that host, select the other members with -Member. To apply a plan, pass it to Invoke-EtcdPlan. To save a plan, use Export-EtcdPlan.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -7467,7 +7472,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -7496,7 +7501,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -7532,7 +7537,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -7571,7 +7576,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has no installed member but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match the topology. There is one exception. If the topology has a unique initial-cluster-token, matching IDs prove that the data belongs to the member being installed. The member then uses the data regardless of this parameter. Data is never deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -7595,7 +7600,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -7631,7 +7636,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -7660,7 +7665,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -7671,7 +7676,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items that are already in the desired state have no step.</maml:para>
+          <maml:para>A plan: the list of steps that will change the workstation and the hosts. A plan is immutable and contains no secrets; private keys appear only as hashes. The plan has no step for a file or service that is already in the desired state.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -7680,7 +7685,7 @@
         <maml:title>---------- Example 1: Preview the changes ----------</maml:title>
         <dev:code>Import-EtcdTopology ./etcd.yaml | Get-EtcdPlan</dev:code>
         <dev:remarks>
-          <maml:para>Shows one block for each host, followed by a summary. + means created, ~ updated, and ! restarted.</maml:para>
+          <maml:para>Shows the changes for each host, followed by a summary. In the output, "+" means create, "~" means update, and "!" means restart.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -7722,13 +7727,13 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdRecoveryOption</command:noun>
       <maml:description>
-        <maml:para>Lists the disaster recovery options for a cluster that has lost members or its quorum, and the data that each option loses.</maml:para>
+        <maml:para>Lists the disaster recovery options for a cluster that has lost members or its quorum, and shows which data each option would lose.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The best option is listed first. Starting a host or its kubelet again loses no data, so it always comes first. The next options restore the data on a member's host or a snapshot in -BackupPath.</maml:para>
-      <maml:para>The Command property of each option has the command to run. For members that Stop-EtcdMember stopped, use Start-EtcdMember instead. The cmdlet changes nothing.</maml:para>
-      <maml:para>The revision, Raft index and term are read from each database, even if etcd is not running. The newest data comes first. A snapshot whose member addresses differ from the topology is listed last, for information only.</maml:para>
+      <maml:para>The best option is listed first. If a stopped host or kubelet can be started again, that option is the best, because it loses no data. The remaining options restore the cluster, either from a member's data directory or from a snapshot in -BackupPath.</maml:para>
+      <maml:para>This cmdlet changes nothing. To use an option, run the command in its Command property. If you stopped a member with Stop-EtcdMember, start that member with Start-EtcdMember instead.</maml:para>
+      <maml:para>The cmdlet reads the etcd revision, Raft index and Raft term from each member's database, even if etcd is not running. Among the restore options, the one with the newest data is listed first. If the member addresses in a snapshot differ from those in the topology, that snapshot is listed last, for information only.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery.</maml:para>
     </maml:description>
     <command:syntax>
@@ -7773,7 +7778,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -7860,7 +7865,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -7913,7 +7918,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -7967,14 +7972,14 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdRunJournal</command:noun>
       <maml:description>
-        <maml:para>Gets the history of operations on the hosts, including running and interrupted operations and their locks.</maml:para>
+        <maml:para>Gets the history of EtcdHa commands that changed the hosts, including commands that are running or were interrupted.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Every command that changes a host locks the host and records its steps in a journal in /var/lib/etcdha, which only root can read. One execution of a command is called a run. From any workstation, you can see who started a run, when, its current step, and its outcome. The newest 20 runs are kept. This cmdlet changes nothing.</maml:para>
-      <maml:para>The commands that return an EtcdOperation also record their phases in the staging folder's journal (journal.jsonl). Member and HostName are empty in those rows.</maml:para>
-      <maml:para>A run with the state Running holds the lock. ExpiresAt is the time when the lock expires unless the run renews it.</maml:para>
-      <maml:para>Interrupted means that the workstation or the connection was lost, or the host restarted. The next run reports the interruption, cleans up, and continues.</maml:para>
+      <maml:para>One execution of a command is called a run. A run that changes a host locks that host, and records its steps in the host's journal. The journal is in /var/lib/etcdha, and only root can read it. The journal keeps the newest 20 runs. From any workstation, you can see who started each run and when. You can also see each run's current step and outcome. This cmdlet changes nothing.</maml:para>
+      <maml:para>Commands that return an EtcdOperation object also record their progress in a second journal: the file journal.jsonl in the staging folder. This cmdlet returns the runs from that file too. Their Member and HostName properties are empty.</maml:para>
+      <maml:para>If a run's State is Running, the run holds the host's lock. The ExpiresAt property is the time when the lock expires unless the run renews the lock.</maml:para>
+      <maml:para>If a run's State is Interrupted, the workstation or the SSH connection failed during the run, or the host restarted. The next run on that host reports the interruption, cleans up after the interrupted run, and then continues with its own work.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -8018,7 +8023,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -8054,7 +8059,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -8117,7 +8122,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -8153,7 +8158,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -8182,7 +8187,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -8202,7 +8207,7 @@
         <maml:title>---------- Example 1: Find out who is changing the hosts ----------</maml:title>
         <dev:code>$topology | Get-EtcdRunJournal | Where-Object State -eq Running</dev:code>
         <dev:remarks>
-          <maml:para>Returns the run that holds the lock of each host, if any.</maml:para>
+          <maml:para>For each locked host, returns the run that holds the lock.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -8248,12 +8253,13 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet reads the host keys without logging in, and never writes to known_hosts. It returns one object for each key (Ed25519, ECDSA and RSA), with its SHA-256 fingerprint and its status in known_hosts: Known, Unknown, Changed, Revoked or, for a certificate, Invalid.</maml:para>
-      <maml:para>A host certificate is returned as an additional object. CaFingerprint identifies its CA. Principals, ValidAfter and ValidBefore show for which hosts and when it is valid. Problem shows why it is not accepted, if applicable. Its KnownHostsLine trusts the CA, not only one key, so first get the CA's fingerprint from its owner.</maml:para>
-      <maml:para>The keys are received over the network and are not verified. Before you add a KnownHostsLine to known_hosts, compare the fingerprint with the output of 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' on the host's console.</maml:para>
-      <maml:para>Each key needs a separate connection. sshd 9.8 and later temporarily blocks clients that often connect without logging in (PerSourcePenalties). After several runs in a row, wait a minute.</maml:para>
-      <maml:para>The cmdlet verifies and logs in to jump hosts as usual, but does not log in to the target host.</maml:para>
-      <maml:para>Connection settings come from the SSH target, then the topology, and then ~/.ssh/config. If a fingerprint is pinned, known_hosts is not read, and the matching key is reported as Known.</maml:para>
+      <maml:para>The cmdlet reads the host keys without logging in, and never writes to known_hosts. It returns one object for each key (Ed25519, ECDSA and RSA). The object has the key's SHA-256 fingerprint and the key's status in known_hosts: Known, Unknown, Changed or Revoked. An SSH host certificate can also have the status Invalid.</maml:para>
+      <maml:para>If a host has an SSH host certificate, the cmdlet returns an additional object for the certificate. The CaFingerprint property identifies the CA that signed the certificate. The Principals property lists the hosts that the certificate is valid for. ValidAfter and ValidBefore give its validity period. If the certificate is not accepted, the Problem property gives the reason.</maml:para>
+      <maml:para>The KnownHostsLine property holds a line that you can add to known_hosts. For a certificate, this line makes SSH trust the CA, not just one host key. Before you add such a line, ask the CA's owner for the CA's fingerprint and compare it with CaFingerprint.</maml:para>
+      <maml:para>The keys are received over the network and are not verified. Before you add a key to known_hosts, run 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' on the host's console and compare the fingerprints.</maml:para>
+      <maml:para>The cmdlet opens a separate connection for each key. sshd 9.8 and later temporarily blocks clients that often connect without logging in (PerSourcePenalties). If you have run the cmdlet several times in a row, wait a minute before you connect again.</maml:para>
+      <maml:para>If the connection goes through jump hosts, the cmdlet verifies their host keys and logs in to them. It does not log in to the target host.</maml:para>
+      <maml:para>Connection settings are taken from these sources, in order of precedence: the SSH target, the topology, and ~/.ssh/config. If the connection settings pin a host key fingerprint, the cmdlet does not read known_hosts. It then reports the key with that fingerprint as Known.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -8262,7 +8268,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
           <maml:name>Topology</maml:name>
           <maml:description>
-            <maml:para>The topology, or the path of its file. The cmdlet gets the keys of all members' hosts.</maml:para>
+            <maml:para>The topology, or the path of a topology file. The cmdlet gets the SSH host keys of every member's host.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
           <dev:type>
@@ -8328,7 +8334,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="0" aliases="none">
         <maml:name>Topology</maml:name>
         <maml:description>
-          <maml:para>The topology, or the path of its file. The cmdlet gets the keys of all members' hosts.</maml:para>
+          <maml:para>The topology, or the path of a topology file. The cmdlet gets the SSH host keys of every member's host.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdTopology</command:parameterValue>
         <dev:type>
@@ -8357,7 +8363,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>Where and how a host is reached over SSH. Immutable. PowerShell converts a string [user@]host[:port]; an IPv6 address with a port is written user@[fd00::6]:22. A property left null takes its value from the topology's SSH settings, then from ~/.ssh/config, then from OpenSSH's defaults.</maml:para>
+          <maml:para>The address and settings for connecting to a host over SSH. The object is immutable. PowerShell converts a string of the form [user@]host[:port] to this type. Write an IPv6 address with a port as user@[fd00::6]:22. A property that is null takes its value from the topology's SSH settings, then from ~/.ssh/config, then from OpenSSH's defaults.</maml:para>
         </maml:description>
       </command:inputType>
       <command:inputType>
@@ -8366,7 +8372,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -8436,11 +8442,11 @@
       <command:verb>Get</command:verb>
       <command:noun>EtcdStaging</command:noun>
       <maml:description>
-        <maml:para>Lists staging folders with their cluster, private keys, snapshots and certificate expiration dates.</maml:para>
+        <maml:para>Lists staging folders, and shows each folder's cluster, private keys, snapshots and certificate expiration dates.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>A staging folder holds the configurations, certificates and keys of a cluster on the workstation, before they are copied to the hosts. You can pipe the result to any cmdlet that takes a topology and a staging folder.</maml:para>
+      <maml:para>A staging folder is a folder on the workstation. It holds a cluster's configurations, certificates and keys before they are copied to the hosts. You can pipe the output of Get-EtcdStaging to any cmdlet that takes a topology and a staging folder.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -8542,13 +8548,13 @@
       <command:verb>Import</command:verb>
       <command:noun>EtcdCertificate</command:noun>
       <maml:description>
-        <maml:para>Validates certificates that an external CA signed and imports them into the staging folder.</maml:para>
+        <maml:para>Validates certificates from an external CA, and imports them into the staging folder.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Create the requests with New-EtcdCertificateRequest, and import the CA certificate with Import-EtcdCertificateAuthority. The signed files must be in PEM format. They can have any name and can contain several certificates. Each certificate is matched to its request by its key.</maml:para>
-      <maml:para>A certificate must be signed by the CA in the staging folder, be currently valid, and have the names and extended key usages that the topology requires. Otherwise, an error lists every difference, and nothing from that file is imported.</maml:para>
-      <maml:para>For a member that has all four certificates, the cmdlet returns an EtcdCertificateSet, as New-EtcdCertificateSet does. For other members, it returns the imported certificates and warns about the missing ones.</maml:para>
+      <maml:para>Before you run this cmdlet, create certificate signing requests with New-EtcdCertificateRequest and have your CA sign them. Also import the CA certificate with Import-EtcdCertificateAuthority. The files with the signed certificates must be in PEM format. A file can have any name and can contain several certificates. The cmdlet uses each certificate's public key to find the matching request.</maml:para>
+      <maml:para>A certificate must be signed by the CA in the staging folder and be currently valid. It must also have the names and extended key usages that the topology requires. If a certificate does not meet these requirements, an error lists every problem, and nothing is imported from the file that contains the certificate.</maml:para>
+      <maml:para>If a member has all four of its certificates after the import, the cmdlet returns an EtcdCertificateSet for that member, as New-EtcdCertificateSet does. If a member still lacks certificates, the cmdlet returns the imported certificates and warns about the missing ones.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -8591,7 +8597,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -8675,7 +8681,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -8759,7 +8765,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -8856,7 +8862,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -8909,7 +8915,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -8929,7 +8935,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One certificate that an external CA signed and that was imported for a member. The import returns this type while some of the member's four certificates are still missing. Once the member has all four, the import returns an EtcdCertificateSet instead.</maml:para>
+          <maml:para>A member's certificate that was signed by an external CA and then imported. Each member needs four certificates. Import-EtcdCertificate returns this type while some of the four are still missing. Once the member has all four, the cmdlet returns an EtcdCertificateSet instead.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -8984,8 +8990,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private key must match the certificate. kubeadm checks none of this.</maml:para>
-      <maml:para>Without -KeyPath, the CA is an external CA, and you must have the certificates signed elsewhere.</maml:para>
+      <maml:para>The certificate must be a CA that is allowed to sign certificates, is currently valid, and has an RSA or ECDSA key. The private key must match the certificate. kubeadm does not check these requirements.</maml:para>
+      <maml:para>If you omit -KeyPath, the CA is treated as an external CA. You must then have the members' certificates signed outside EtcdHa.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -9166,7 +9172,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -9224,13 +9230,16 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Specify one host of the cluster. The cmdlet gets the member list from its etcd. It then connects to each member at the address in its peer URL, with the SSH user, port and settings of the first host, and inspects the manifest, certificates and kubelet.</maml:para>
-      <maml:para>If any host is unreachable, the cmdlet reports an error and writes nothing. If the hosts need different SSH settings, write a topology for them and pass that instead.</maml:para>
-      <maml:para>The cluster can have been built by kubeadm 1.13 to 1.37 or manually, with etcd flags in any form. The Kubernetes version is detected from the manifests.</maml:para>
-      <maml:para>A warning lists any settings that this module would write differently. They are not changed. Compare-EtcdCluster shows them again, and Install-EtcdCluster -WhatIf shows how it would change them.</maml:para>
-      <maml:para>The staging folder gets the topology, the kubeadm configurations and the certificates. The members' private keys are not written to the workstation; a client key is read from a host into memory to query etcd. The CA key is copied only with -IncludeCaKey. Without the CA key, you cannot issue certificates.</maml:para>
-      <maml:para>The cmdlet refuses stacked etcd (which kubeadm renews and upgrades itself), etcd that runs as a systemd service, etcd without TLS, and a cluster with a member that has never started.</maml:para>
-      <maml:para>With -Refresh, an existing topology file and its staging folder are updated from the hosts, for example after a colleague renewed certificates, changed members, upgraded or restored. The file is edited in place: members, cluster ID, token, versions, extra arguments and SANs become those of the hosts, so changes in the file that were never applied are undone. Comments, SSH settings and everything else stay. A refresh works without a quorum and with unreachable or wiped hosts, and it ignores a host that now belongs to another cluster. Members' keys that no longer match their certificates are deleted from the staging folder. A CA key that no longer matches is renamed to pki/etcd/retired-ca-*.key.</maml:para>
+      <maml:para>Specify one host of the cluster. The cmdlet reads the member list from the etcd on that host. The cmdlet then connects over SSH to the address in each member's peer URL, and inspects the member's etcd manifest, certificates and kubelet. These connections use the same SSH user, port and settings as the host that you specified.</maml:para>
+      <maml:para>If any host is unreachable, the cmdlet reports an error and writes nothing. If the hosts need different SSH settings, write a topology that contains each host's settings, and pass the topology instead of a single host.</maml:para>
+      <maml:para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The etcd flags in the manifests can be written in any syntax. The cmdlet detects the Kubernetes version from the manifests.</maml:para>
+      <maml:para>If settings on the hosts differ from what EtcdHa would install, the cmdlet lists those settings in a warning but does not change them. To see the differences again later, run Compare-EtcdCluster. To see how an installation would change the settings, run Install-EtcdCluster -WhatIf.</maml:para>
+      <maml:para>The cmdlet writes the topology, the kubeadm configurations and the certificates to the staging folder. The members' private keys are not saved on the workstation. To query etcd, the cmdlet reads one client key from a host and keeps that key only in memory. The CA key is copied only if you specify -IncludeCaKey. Without the CA key, you cannot issue certificates.</maml:para>
+      <maml:para>The cmdlet refuses to import stacked etcd, because kubeadm itself upgrades stacked etcd and renews its certificates. The cmdlet also refuses a cluster if etcd runs as a systemd service, if etcd does not use TLS, or if a member has never started.</maml:para>
+      <maml:para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example, after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</maml:para>
+      <maml:para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments and SANs with the values found on the hosts. If you edited these values in the file but never applied them to the hosts, your edits are lost. The rest of the file, including comments and SSH settings, is kept.</maml:para>
+      <maml:para>A refresh works even if the cluster has no quorum, or if some hosts are unreachable or wiped. A refresh ignores any host that now belongs to another cluster.</maml:para>
+      <maml:para>A refresh deletes a member's private key from the staging folder if the key no longer matches its certificate. If the CA key no longer matches the CA certificate, the key file is renamed to pki/etcd/retired-ca-*.key.</maml:para>
       <maml:para>See about_EtcdHa_TakeOverCluster.</maml:para>
     </maml:description>
     <command:syntax>
@@ -9297,7 +9306,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -9417,7 +9426,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -9562,7 +9571,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password for all hosts that have no password in their own SSH settings. On each host, the cmdlet tries the SSH keys first, and then tries this password once. The password is also used for sudo. The password is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -9639,7 +9648,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>Where and how a host is reached over SSH. Immutable. PowerShell converts a string [user@]host[:port]; an IPv6 address with a port is written user@[fd00::6]:22. A property left null takes its value from the topology's SSH settings, then from ~/.ssh/config, then from OpenSSH's defaults.</maml:para>
+          <maml:para>The address and settings for connecting to a host over SSH. The object is immutable. PowerShell converts a string of the form [user@]host[:port] to this type. Write an IPv6 address with a port as user@[fd00::6]:22. A property that is null takes its value from the topology's SSH settings, then from ~/.ssh/config, then from OpenSSH's defaults.</maml:para>
         </maml:description>
       </command:inputType>
       <command:inputType>
@@ -9648,7 +9657,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -9659,7 +9668,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -9684,7 +9693,7 @@
         <maml:title>---------- Example 3: Refresh a stale topology file and staging folder ----------</maml:title>
         <dev:code>$topology = Import-EtcdTopology ./etcd.yaml | Import-EtcdCluster -Refresh</dev:code>
         <dev:remarks>
-          <maml:para>Updates etcd.yaml and the etcd-staging folder beside it. Add -IncludeCaKey after a CA rotation.</maml:para>
+          <maml:para>Updates etcd.yaml and the etcd-staging folder in the same directory. After a CA rotation, add -IncludeCaKey to copy the new CA key.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -9722,8 +9731,9 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Each member has one kubeadm configuration file, in API version v1beta1, v1beta2, v1beta3 or v1beta4. You do not need the file of every member, because initial-cluster in each file lists all members. All files must belong to the same cluster.</maml:para>
-      <maml:para>An unknown, misspelled or duplicate field causes an error with its line and column. kubeadm only warns about such a field, so a misspelled SAN field results in certificates without those SANs. The cmdlet also reports an error if the files contradict each other, or if a topology cannot represent a setting. Fields and documents that do not affect etcd are ignored, with a warning.</maml:para>
+      <maml:para>Each member has one kubeadm configuration file, in API version v1beta1, v1beta2, v1beta3 or v1beta4. You do not need the file of every member, because the initial-cluster setting in each file lists all members. All files must belong to the same cluster.</maml:para>
+      <maml:para>If a file has an unknown, misspelled or duplicate field, the cmdlet reports an error with the field's line and column. This is stricter than kubeadm, which only warns. For example, if the name of a SAN field is misspelled, kubeadm issues certificates that lack those SANs.</maml:para>
+      <maml:para>The cmdlet also reports an error if the files contradict each other, or if they contain a setting that a topology cannot represent. Fields and YAML documents that do not affect etcd are ignored, with a warning.</maml:para>
       <maml:para>kubeadm configuration files contain no SSH settings. To add SSH settings, export the topology and edit the topology file.</maml:para>
       <maml:para>See about_EtcdHa_TakeOverCluster.</maml:para>
     </maml:description>
@@ -9839,16 +9849,16 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: Import the files from the kubeadm HA etcd guide ----------</maml:title>
+        <maml:title>---------- Example 1: Import files that were created with the kubeadm HA etcd guide ----------</maml:title>
         <dev:code>$topology = Import-EtcdKubeadmConfig ./etcd-staging/*/kubeadmcfg.yaml</dev:code>
         <dev:remarks>
-          <maml:para>Reads the files that the script in the kubeadm HA etcd guide wrote for each host.</maml:para>
+          <maml:para>The kubeadm HA etcd guide has a script that writes one kubeadmcfg.yaml for each host. This command reads those files.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -9856,7 +9866,7 @@
         <maml:title>---------- Example 2: Convert a configuration for a newer Kubernetes version ----------</maml:title>
         <dev:code>Import-EtcdKubeadmConfig ./old.yaml -KubernetesVersion v1.36.3 | New-EtcdKubeadmConfig -StagingPath ./new</dev:code>
         <dev:remarks>
-          <maml:para>Writes the configuration in an API version that this Kubernetes version supports.</maml:para>
+          <maml:para>Reads old.yaml and writes the configuration to ./new, in a kubeadm API version that Kubernetes v1.36.3 supports.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -9894,8 +9904,9 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>An unknown field, a missing field, or another format version causes an error. Invoke-EtcdPlan creates the plan again from the topology and settings in the file, and refuses the file if the steps differ.</maml:para>
-      <maml:para>A plan file is not signed. Anyone who can write to it can replace the topology and the steps. If others can write to the file, review the plan before you run it, including the image, the folder and the topology.</maml:para>
+      <maml:para>The cmdlet reports an error if the plan file has an unknown field, lacks a field, or has an unsupported format version.</maml:para>
+      <maml:para>To run the imported plan, use Invoke-EtcdPlan. That cmdlet first computes a new plan from the topology and settings in the file. It refuses to run if the steps of the new plan differ from the steps in the file.</maml:para>
+      <maml:para>A plan file is not signed, so anyone who can write to the file can replace the topology and the steps. If others can write to the file, review the plan before you run it. Include the etcd image, the staging folder path and the topology in your review.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -9973,7 +9984,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items that are already in the desired state have no step.</maml:para>
+          <maml:para>A plan: the list of steps that will change the workstation and the hosts. A plan is immutable and contains no secrets; private keys appear only as hashes. The plan has no step for a file or service that is already in the desired state.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -10020,8 +10031,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The file is YAML. Editors can use etcd-topology.schema.json for validation and completion. An unknown, misspelled, duplicate or wrongly typed field causes an error with its line and column.</maml:para>
-      <maml:para>The cmdlet runs the same checks as New-EtcdTopology. Relative paths in the file are resolved from the folder of the file.</maml:para>
+      <maml:para>A topology file is written in YAML. Text editors can use the schema etcd-topology.schema.json for validation and completion. If a field is unknown, misspelled, duplicated or of the wrong type, the cmdlet reports an error with the field's line and column.</maml:para>
+      <maml:para>The cmdlet validates the topology in the same way as New-EtcdTopology. Relative paths in the file are relative to the folder that contains the file.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -10099,7 +10110,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -10116,7 +10127,7 @@
         <maml:title>---------- Example 2: Check several clusters that share a CA ----------</maml:title>
         <dev:code>Import-EtcdTopology ./clusters/*.yaml | Test-EtcdClusterHealth -CaPath ./ca.crt -CertificatePath ./client.crt -KeyPath ./client.key</dev:code>
         <dev:remarks>
-          <maml:para>Returns the health of every cluster in the folder. If each cluster has its own CA, check each one separately with its -StagingPath.</maml:para>
+          <maml:para>Returns the health of every cluster that has a topology file in ./clusters. If the clusters have different CAs, run Test-EtcdClusterHealth once for each cluster, and pass that cluster's staging folder with -StagingPath.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -10154,9 +10165,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The command shows the plan of Get-EtcdPlan and asks for confirmation, unless -Confirm:$false is given. It then checks the hosts as Test-EtcdHost does, makes the changes, verifies every file, and waits until etcd is healthy. -WhatIf shows the plan and changes nothing.</maml:para>
-      <maml:para>If the cluster already matches the topology, the command only verifies its files and its health. If a host fails, the other hosts are still installed, as long as no running member has to restart. Run the command again to resume. If a member does not become healthy, the error has the last lines of its log.</maml:para>
-      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun with every step, file check and health check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>The cmdlet shows the same plan as Get-EtcdPlan and prompts for confirmation, unless you specify -Confirm:$false. It then runs the host checks of Test-EtcdHost and makes the planned changes. Finally, it verifies every installed file and waits until etcd is healthy. With -WhatIf, the cmdlet shows the plan and changes nothing.</maml:para>
+      <maml:para>If the cluster already matches the topology, the cmdlet only verifies the installed files and the cluster's health.</maml:para>
+      <maml:para>If the installation fails on one host, it continues on the other hosts, but no running member is restarted. Run the cmdlet again to resume the installation. If a member does not become healthy, the error includes the last lines of that member's etcd log.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun object, which lists every step, file check and health check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -10177,7 +10189,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has no etcd member installed, but still has etcd data from an earlier installation. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the member uses the data if the data has this member's ID and this cluster's ID. This parameter is ignored if the data belongs to this member and was created with this cluster's unique initial-cluster-token. Such data is always used. No data is ever deleted.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -10229,7 +10241,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>DisableBootstrap</maml:name>
           <maml:description>
-            <maml:para>Changes each member's initial-cluster-state from 'new' to 'existing', which restarts that member once. A cluster is installed with 'new', as in the kubeadm HA etcd guide. With 'new', the members would start an empty cluster if a majority of them lost their data at the same time. This switch has no effect while a new cluster is being installed.</maml:para>
+            <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing'. Each member restarts once for this change. A cluster is first installed with 'new', as in the kubeadm HA etcd guide. Keeping 'new' is a risk: if a majority of the members lost their data at the same time, they would start a new, empty cluster. This switch has no effect during the first installation of a cluster.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -10263,7 +10275,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -10299,7 +10311,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -10360,7 +10372,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has no etcd member installed, but still has etcd data from an earlier installation. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time stamp to the name of the data directory. With Adopt, the member uses the data if the data has this member's ID and this cluster's ID. This parameter is ignored if the data belongs to this member and was created with this cluster's unique initial-cluster-token. Such data is always used. No data is ever deleted.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -10408,7 +10420,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>DisableBootstrap</maml:name>
         <maml:description>
-          <maml:para>Changes each member's initial-cluster-state from 'new' to 'existing', which restarts that member once. A cluster is installed with 'new', as in the kubeadm HA etcd guide. With 'new', the members would start an empty cluster if a majority of them lost their data at the same time. This switch has no effect while a new cluster is being installed.</maml:para>
+          <maml:para>Changes each member's initial-cluster-state flag from 'new' to 'existing'. Each member restarts once for this change. A cluster is first installed with 'new', as in the kubeadm HA etcd guide. Keeping 'new' is a risk: if a majority of the members lost their data at the same time, they would start a new, empty cluster. This switch has no effect during the first installation of a cluster.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -10444,7 +10456,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -10480,7 +10492,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -10533,7 +10545,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -10544,7 +10556,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -10553,15 +10565,15 @@
         <maml:title>---------- Example 1: Set up a cluster ----------</maml:title>
         <dev:code>Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster</dev:code>
         <dev:remarks>
-          <maml:para>Shows the plan, asks once, and prints a line for each phase.</maml:para>
+          <maml:para>Shows the plan, prompts once for confirmation, and prints the progress of the installation.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Remove drift from a scheduled job ----------</maml:title>
+        <maml:title>---------- Example 2: Correct configuration drift in a scheduled job ----------</maml:title>
         <dev:code>(Import-EtcdTopology ./etcd.yaml | Install-EtcdCluster -Confirm:$false -ErrorAction Stop).Outcome</dev:code>
         <dev:remarks>
-          <maml:para>Changes only what differs, and returns Unchanged or Completed. Any other outcome ends the script.</maml:para>
+          <maml:para>Changes only what differs from the topology. The command returns Unchanged or Completed. If the installation fails, the error ends the script.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -10599,10 +10611,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet pulls the image that the static pod manifest names. It uses the first available tool for the container runtime: crictl or ctr (namespace k8s.io) for containerd, crictl or podman for CRI-O, and docker for Docker Engine. A host that already has the images is not changed.</maml:para>
-      <maml:para>ctr gets the mirrors and certificates in containerd's config_path. It does not use containerd's registry credentials, its proxy or the deprecated setting registry.mirrors. Install crictl on a host that needs one of these.</maml:para>
-      <maml:para>No static pod can start without the sandbox image. The configuration of the container runtime selects that image, not kubeadm. It appears as a separate step in the result.</maml:para>
-      <maml:para>If a registry is unreachable, you get the error message of the pull tool now, instead of a static pod that does not start later.</maml:para>
+      <maml:para>The cmdlet pulls the etcd image that the static pod manifest specifies. The tool that pulls the image depends on the container runtime. For containerd, the cmdlet uses crictl, or ctr with the namespace k8s.io if crictl is missing. For CRI-O, it uses crictl, or podman if crictl is missing. For Docker Engine, it uses docker. A host that already has both images is not changed.</maml:para>
+      <maml:para>ctr uses the registry mirrors and certificates from containerd's config_path. However, ctr does not use containerd's registry credentials, containerd's proxy, or the deprecated setting registry.mirrors. If a host needs any of these three settings, install crictl on that host.</maml:para>
+      <maml:para>No static pod can start without the sandbox image. The container runtime's configuration determines which sandbox image is used; kubeadm does not. The cmdlet's output lists the pull of the sandbox image as a separate step.</maml:para>
+      <maml:para>If the registry is unreachable, this cmdlet reports a clear error immediately. If you leave the pull to the kubelet, you only notice later that the etcd pod does not start.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -10647,7 +10659,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -10683,7 +10695,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -10768,7 +10780,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -10804,7 +10816,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -10857,7 +10869,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -10927,13 +10939,14 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet writes a systemd drop-in and a KubeletConfiguration, restarts the kubelet, and verifies that it runs. As in the kubeadm HA etcd guide, the drop-in is named 20-etcd-service-manager.conf, so systemd reads it after kubeadm's drop-in.</maml:para>
-      <maml:para>By default, the KubeletConfiguration is stored outside kubelet.service.d, because systemd would read a *.conf file there as a drop-in. Use the kubelet field of the topology to set other paths, the cgroup driver, the container runtime and additional settings (see about_EtcdHa_Topology).</maml:para>
-      <maml:para>The files depend on the kubelet version on the host, as in that guide. Up to kubelet 1.26, there is only a drop-in with flags. Since 1.27, there is also a KubeletConfiguration. A leftover KubeletConfiguration that no drop-in uses is kept and has no effect.</maml:para>
-      <maml:para>The container runtime and cgroup driver are detected on the host: containerd, CRI-O, Docker with cri-dockerd, or Docker alone before Kubernetes 1.24. An unsupported kubelet flag, several runtimes, or a cgroup driver that does not match the runtime causes an error before anything is changed.</maml:para>
-      <maml:para>A drop-in or KubeletConfiguration with custom settings is also replaced, and a warning lists the settings that are dropped. The old file is kept next to the new one, with the first digits of its hash appended to its name. systemd ignores that file.</maml:para>
-      <maml:para>The kubelet is restarted only if a file changed, if it is not running, or if it runs without this configuration. It counts as started when it listens on its healthz port and its systemd journal reports a completed startup, or otherwise after it has run for 0.75 seconds. If it does not start, the error includes its journal.</maml:para>
-      <maml:para>If etcd is running, the kubelets restart one at a time, each after the cluster is healthy. By default, the cmdlet prompts for confirmation only before it disrupts a running etcd.</maml:para>
+      <maml:para>The cmdlet writes a systemd drop-in and a KubeletConfiguration file. It then restarts the kubelet and verifies that the kubelet runs. The drop-in is named 20-etcd-service-manager.conf, as in the kubeadm HA etcd guide. With this name, systemd reads it after kubeadm's own drop-in.</maml:para>
+      <maml:para>By default, the KubeletConfiguration is stored outside kubelet.service.d, because systemd would read a *.conf file there as a drop-in. In the kubelet field of the topology, you can set the paths of both files, the cgroup driver, the container runtime and additional kubelet settings. See about_EtcdHa_Topology.</maml:para>
+      <maml:para>The kubelet version on the host determines which files are written. Up to kubelet 1.26, the cmdlet writes only a drop-in with kubelet flags. For kubelet 1.27 and later, it also writes a KubeletConfiguration. An old KubeletConfiguration file that is no longer used stays on the host and has no effect.</maml:para>
+      <maml:para>The cmdlet detects the container runtime and the cgroup driver on each host. It supports containerd, CRI-O, and Docker with cri-dockerd. Before Kubernetes 1.24, it also supports Docker without cri-dockerd.</maml:para>
+      <maml:para>In three cases, the cmdlet reports an error before it changes anything: a kubelet flag is unsupported, the host has several container runtimes, or the kubelet's cgroup driver differs from the runtime's.</maml:para>
+      <maml:para>The cmdlet replaces an existing drop-in or KubeletConfiguration even if that file has custom settings. A warning lists the settings that are lost. The old file is kept in the same folder, with the first digits of its hash appended to its name. systemd ignores the renamed file.</maml:para>
+      <maml:para>The cmdlet restarts the kubelet only if a file changed, the kubelet is not running, or the kubelet has not loaded this configuration. It then waits until the kubelet listens on its healthz port. After that, it waits up to 0.75 seconds for the kubelet to log that its startup is complete. If the kubelet does not start, the error includes the kubelet's log.</maml:para>
+      <maml:para>If etcd is already running, the cmdlet restarts the kubelets one at a time. Before each restart, it waits until the cluster is healthy. By default, the cmdlet prompts for confirmation only before it changes a host on which etcd is running.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -11001,7 +11014,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -11037,7 +11050,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -11146,7 +11159,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -11182,7 +11195,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -11235,7 +11248,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -11263,7 +11276,7 @@
         <maml:title>---------- Example 2: Allow cgroup v1 ----------</maml:title>
         <dev:code>New-EtcdTopology $members -KubeletSetting @{ failCgroupV1 = $false } | Install-EtcdKubeletService</dev:code>
         <dev:remarks>
-          <maml:para>Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</maml:para>
+          <maml:para>Sets failCgroupV1 to false. Without this setting, kubelet 1.35 and later do not start on a host with cgroup v1.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -11305,10 +11318,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The manifest is identical to the output of kubeadm init phase etcd local. With -Generator Kubeadm, kubeadm on the host writes it. The file is written elsewhere and renamed into the manifest folder, because the kubelet runs every file in that folder. The data directory is created with mode 0700. A manifest that differs only in flag order is not changed.</maml:para>
-      <maml:para>The cmdlet first checks the member's files and refuses a host whose files are invalid. Members that are not running start together, because a new cluster forms only when a majority is up.</maml:para>
-      <maml:para>Running members whose manifest changes restart one at a time, the leader last, each after the others have been healthy for 5 seconds. If a member does not recover, its old manifest is restored and the remaining members are not changed. By default, the cmdlet prompts for confirmation only before it disrupts a running etcd.</maml:para>
-      <maml:para>The cmdlet refuses to change the data directory, name, peer URL or initial cluster of a member that has already run, because etcd would start as a new, empty member.</maml:para>
+      <maml:para>The manifest is identical to the output of "kubeadm init phase etcd local". With -Generator Kubeadm, kubeadm on the host generates the manifest. The kubelet runs every file in its manifest folder, so the manifest is first written outside that folder and then moved into it. etcd's data directory is created with mode 0700. An existing manifest is not changed if it differs from the new manifest only in the order of the flags.</maml:para>
+      <maml:para>The cmdlet first checks the member's files on each host, such as its certificates and keys. If these files are invalid, the cmdlet does not install the manifest on that host. Members that are not running start together, because a new cluster forms only when a majority is up.</maml:para>
+      <maml:para>If the manifests of running members change, these members restart one at a time, the leader last. Each member restarts only after the other members have been healthy for 5 seconds. If a member does not recover, its old manifest is restored and the remaining members are not changed. By default, the cmdlet prompts for confirmation only before it restarts or stops a running etcd.</maml:para>
+      <maml:para>If a member has already run, the cmdlet refuses to change its data directory, name, peer URL or initial-cluster setting. After such a change, etcd would start as a new, empty member.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -11345,7 +11358,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>StaleData</maml:name>
           <maml:description>
-            <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+            <maml:para>Specifies what to do if a host has no member installed but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet renames the data directory by adding a time stamp. With Adopt, the new member uses the old data if the member ID and the cluster ID in the data match its own. This parameter is ignored if the cluster has a unique initial-cluster-token and the old data provably belongs to the member being installed. The member then uses the old data. The cmdlet never deletes data.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Refuse</command:parameterValue>
@@ -11408,7 +11421,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -11444,7 +11457,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -11517,7 +11530,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>StaleData</maml:name>
         <maml:description>
-          <maml:para>Specifies what to do if a host has etcd data from an earlier member but no installed member. Refuse (the default) reports an error that names the member and cluster of the data. MoveAside renames the data directory with a time stamp. Adopt uses the data if its member ID and cluster ID are the expected ones. If the cluster's unique initial-cluster-token proves that the data is the member's own, the data is always used. No data is deleted.</maml:para>
+          <maml:para>Specifies what to do if a host has no member installed but still has etcd data from an earlier member. With Refuse (the default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet renames the data directory by adding a time stamp. With Adopt, the new member uses the old data if the member ID and the cluster ID in the data match its own. This parameter is ignored if the cluster has a unique initial-cluster-token and the old data provably belongs to the member being installed. The member then uses the old data. The cmdlet never deletes data.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdStaleData</command:parameterValue>
         <dev:type>
@@ -11577,7 +11590,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -11613,7 +11626,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -11666,7 +11679,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -11694,7 +11707,7 @@
         <maml:title>---------- Example 2: Let kubeadm write the manifests ----------</maml:title>
         <dev:code>$topology | Install-EtcdStaticPod -Generator Kubeadm</dev:code>
         <dev:remarks>
-          <maml:para>kubeadm on each host writes the manifest from the copied configuration.</maml:para>
+          <maml:para>kubeadm on each host generates the manifest from the kubeadm configuration file that was copied to that host earlier.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -11732,13 +11745,13 @@
       <command:verb>Invoke</command:verb>
       <command:noun>EtcdPlan</command:noun>
       <maml:description>
-        <maml:para>Runs a plan of Get-EtcdPlan, and makes no change that the plan does not show.</maml:para>
+        <maml:para>Runs a plan that Get-EtcdPlan created, and makes only the changes that the plan shows.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet first inspects every host again. Each file must be either unchanged since the plan was made, or already in its planned state; otherwise the plan is refused. A plan file that was edited is also refused. If the cmdlet is interrupted, run the same plan again to resume.</maml:para>
-      <maml:para>The phases are those of Install-EtcdCluster, without the checks of Test-EtcdHost. All members of a new cluster start together. Running members restart one at a time, the leader last. The command then verifies every file and waits until etcd is healthy.</maml:para>
-      <maml:para>-WhatIf shows the steps that are left and changes nothing. A plan that loses the quorum, such as the restart of a single member, is refused without -AllowQuorumLoss.</maml:para>
+      <maml:para>The cmdlet first inspects every host again. Each file on a host must either be unchanged since the plan was made, or already be in its planned state. If a file is in any other state, the cmdlet refuses to run the plan. The cmdlet also refuses a plan file that was edited. If the cmdlet is interrupted, run the same plan again to resume.</maml:para>
+      <maml:para>The cmdlet goes through the same installation phases as Install-EtcdCluster, but skips the host checks of Test-EtcdHost. All members of a new cluster start together. Running members restart one at a time, the leader last. The cmdlet then verifies every installed file and waits until etcd is healthy.</maml:para>
+      <maml:para>With -WhatIf, the cmdlet shows the plan's remaining steps and changes nothing. Some plans make the cluster lose its quorum, for example a plan that restarts the only member of a cluster. The cmdlet runs such a plan only if you specify -AllowQuorumLoss.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun with every step, file check and health check. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
@@ -11993,7 +12006,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The pending changes to the workstation and the hosts. A plan is immutable and contains no secrets: keys appear only as hashes. Items that are already in the desired state have no step.</maml:para>
+          <maml:para>A plan: the list of steps that will change the workstation and the hosts. A plan is immutable and contains no secrets; private keys appear only as hashes. The plan has no step for a file or service that is already in the desired state.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -12004,7 +12017,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -12013,7 +12026,7 @@
         <maml:title>---------- Example 1: Review a plan, then run it ----------</maml:title>
         <dev:code>$plan = $topology | Get-EtcdPlan; $plan; $plan | Invoke-EtcdPlan</dev:code>
         <dev:remarks>
-          <maml:para>Prints a line for each phase.</maml:para>
+          <maml:para>Shows the plan and then runs it. The cmdlet prints a line for each installation phase.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -12059,10 +12072,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet reads the metrics over SSH, because etcd exposes them only on the host (http://127.0.0.1:2381/metrics). It changes nothing.</maml:para>
-      <maml:para>The disk limits come from the etcd FAQ and apply to the 99th percentile: 10 ms to sync a log entry (WalFsync) and 25 ms to commit a database batch (BackendCommit). Slower disks cause leader changes. A faster, dedicated disk helps.</maml:para>
-      <maml:para>The other limits come from etcd's alert rules (contrib/mixin): a round trip of 150 ms to another member (PeerRoundTrip), 4 leader changes and 5 failed writes in 15 minutes, and 95% of the quota (DatabaseSize; see Optimize-EtcdDatabase). Pending writes and slow requests have no limit, but they should not increase.</maml:para>
-      <maml:para>By default, counters cover the time since etcd started and are shown as an average per 15 minutes. Use -Interval to measure current values.</maml:para>
+      <maml:para>The cmdlet reads the metrics over SSH, because etcd exposes them only on each host's loopback address (http://127.0.0.1:2381/metrics). The cmdlet changes nothing.</maml:para>
+      <maml:para>The disk latency limits come from the etcd FAQ and apply to the 99th percentile. Syncing a log entry (WalFsync) may take 10 ms. Committing a database batch (BackendCommit) may take 25 ms. A slower disk causes leader changes. If a member exceeds these limits, give etcd a faster, dedicated disk.</maml:para>
+      <maml:para>The remaining limits come from etcd's Prometheus alert rules (contrib/mixin). A round trip to another member (PeerRoundTrip) may take 150 ms. The limits per 15 minutes are 4 leader changes and 5 failed writes. The limit for the database size (DatabaseSize) is 95% of the database quota. To shrink the database, see Optimize-EtcdDatabase. The numbers of pending writes and slow requests have no limit, but they should not grow over time.</maml:para>
+      <maml:para>By default, events such as leader changes are counted from the time when etcd started, and are shown as an average per 15 minutes. To measure the current performance instead, specify a measuring period with -Interval.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
@@ -12107,7 +12120,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -12143,7 +12156,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -12206,7 +12219,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -12242,7 +12255,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -12271,7 +12284,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -12341,8 +12354,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Use this cmdlet to take load off a host before maintenance. You do not need it before a restart, which transfers the leadership automatically.</maml:para>
-      <maml:para>An unhealthy member or a learner is refused. The transfer finishes within 5 seconds. The result shows the cluster after the transfer.</maml:para>
+      <maml:para>Use this cmdlet to take load off a host before maintenance. You do not need to run this cmdlet before restarting a member, because a restart transfers the leadership automatically.</maml:para>
+      <maml:para>The cmdlet refuses to make an unhealthy member or a learner the leader. The transfer finishes within 5 seconds. The cmdlet returns the state of the cluster after the transfer.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
     <command:syntax>
@@ -12387,7 +12400,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -12496,7 +12509,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -12573,7 +12586,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -12631,7 +12644,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet writes pki/etcd/ca.crt and ca.key, with the key algorithm and validity of the topology. An existing valid CA is kept. An existing invalid CA causes an error and is not replaced, because a running cluster trusts only its own CA.</maml:para>
+      <maml:para>The cmdlet writes pki/etcd/ca.crt and pki/etcd/ca.key. The topology specifies the CA's key algorithm and validity period. If the staging folder already has a valid CA, that CA is kept. If the existing CA is invalid, the cmdlet reports an error. It does not replace the invalid CA, because a running cluster would not trust a new CA.</maml:para>
       <maml:para>The CA key gives full access to the cluster. Store it securely.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
@@ -12743,7 +12756,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -12805,9 +12818,9 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>For each of a member's four certificates, the cmdlet writes a .csr file (PKCS#10) into the member's folder in the staging folder. The request has the subject, names and key usages that kubeadm would use. The private keys stay in the staging folder.</maml:para>
-      <maml:para>Import the signed certificates with Import-EtcdCertificate. Import the CA certificate with Import-EtcdCertificateAuthority, without -KeyPath, before or after you create the requests.</maml:para>
-      <maml:para>Valid keys and requests are kept. If a request has other SANs than the topology requires, or its key is missing or does not match, an error names the file and every difference. -Reissue creates such a request again with a new key, and removes the certificate of the old key.</maml:para>
+      <maml:para>Each member needs four certificates. For each certificate, the cmdlet writes a .csr file (PKCS#10) to the member's subfolder of the staging folder. Each request has the subject, SANs and key usages that kubeadm would use. The private keys stay in the staging folder.</maml:para>
+      <maml:para>After the CA has signed the requests, import the certificates with Import-EtcdCertificate. You must also import the CA certificate: run Import-EtcdCertificateAuthority without -KeyPath. You can import the CA certificate before or after you create the requests.</maml:para>
+      <maml:para>Existing keys and requests are kept if they are valid. An existing request is invalid if its SANs differ from the topology, or if its private key is missing or does not match the request. For an invalid request, the cmdlet reports an error that names the file and lists what is wrong. With -Reissue, the cmdlet instead creates a new key and request, and removes the certificate that was issued for the old key.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -12838,7 +12851,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -12911,7 +12924,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -12964,7 +12977,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -13023,7 +13036,8 @@
     </command:details>
     <maml:description>
       <maml:para>The certificates are etcd/server, etcd/peer, etcd/healthcheck-client and apiserver-etcd-client. The CA in the staging folder signs them. If the folder has no CA and no certificates, the cmdlet creates a CA first. Keys are generated in parallel.</maml:para>
-      <maml:para>Valid certificates are kept. A certificate is invalid if it has expired, is from another CA, has other SANs than the topology requires, or has a missing or mismatched key. kubeadm would reuse it silently; this cmdlet reports an error that names the file and every difference. Use -Reissue to replace it.</maml:para>
+      <maml:para>The cmdlet keeps existing certificates that are valid. A certificate is invalid if it has expired, was signed by another CA, or does not have exactly the SANs that the topology requires. A certificate is also invalid if its private key is missing or does not match.</maml:para>
+      <maml:para>For an invalid certificate, the cmdlet reports an error that names the file and lists every problem. Use -Reissue to replace invalid certificates. In contrast, kubeadm can reuse an invalid certificate without a warning.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -13055,7 +13069,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -13128,7 +13142,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -13181,7 +13195,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -13209,7 +13223,7 @@
         <maml:title>---------- Example 2: List the certificates ----------</maml:title>
         <dev:code>($topology | New-EtcdCertificateSet).Certificates</dev:code>
         <dev:remarks>
-          <maml:para>Shows each certificate with its names and dates.</maml:para>
+          <maml:para>Shows each certificate with its names and its validity period.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -13251,8 +13265,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The document contains the client URL of every member. It also contains the paths, on the control plane host, of the etcd CA certificate and the API server's client certificate and key. Add controlPlaneEndpoint and your other control plane settings to it.</maml:para>
-      <maml:para>kubeadm refuses an external etcd that is older than a minimum version. That minimum depends on kubeadm's patch release. If the topology's etcd is too old for the control plane, a warning shows the Update-EtcdCluster command that upgrades etcd.</maml:para>
+      <maml:para>The cmdlet generates a kubeadm configuration document that contains the client URL of every member. The document also contains the paths of three files on the control plane host: the etcd CA certificate, the API server's client certificate, and that certificate's key. Add controlPlaneEndpoint and your other control plane settings to the document.</maml:para>
+      <maml:para>kubeadm refuses an external etcd that is older than a minimum version. That minimum can differ between kubeadm patch releases. If the topology's etcd version is too old, the cmdlet writes a warning. The warning shows the Update-EtcdCluster command that you can run to upgrade etcd.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -13626,7 +13640,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -13646,7 +13660,7 @@
         <maml:title>---------- Example 1: Write the configuration to a file ----------</maml:title>
         <dev:code>$topology | New-EtcdExternalConfig ./kubeadm-config.yaml</dev:code>
         <dev:remarks>
-          <maml:para>Writes a document for kubeadm init --config on the first control-plane host.</maml:para>
+          <maml:para>Writes a configuration file. Pass this file to kubeadm init --config on the first control plane host.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -13688,12 +13702,13 @@
       <command:verb>New</command:verb>
       <command:noun>EtcdKubeadmConfig</command:noun>
       <maml:description>
-        <maml:para>Creates a kubeadm configuration file for each member in the staging folder.</maml:para>
+        <maml:para>Writes each member's kubeadm configuration file to the staging folder.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet writes MEMBER/kubeadmcfg.yaml with the content that the kubeadm HA etcd guide shows. The same topology always produces the same file. A file that is up to date is not changed.</maml:para>
-      <maml:para>The cmdlet also saves the topology, including its initial-cluster-token, as topology.yaml. If the token was generated and the folder already has one, the folder's token is used. The result contains the topology with that token, so pipe it to the next step.</maml:para>
+      <maml:para>For each member, the cmdlet writes MEMBER/kubeadmcfg.yaml, where MEMBER is the member's name. The file has the content that the kubeadm HA etcd guide shows. The same topology always produces the same file. A file that is up to date is not changed.</maml:para>
+      <maml:para>The cmdlet also saves the topology as topology.yaml in the staging folder, including etcd's initial-cluster-token. If you did not specify a token yourself and the staging folder already has one, the cmdlet keeps the folder's token.</maml:para>
+      <maml:para>The output objects contain the topology with the saved token. Pipe them to the next installation cmdlet, so that it uses the same token.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -13714,7 +13729,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ClusterConfigurationOnly</maml:name>
           <maml:description>
-            <maml:para>Writes only ClusterConfiguration and omits InitConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug (kubernetes/website#31287): kubeadm then uses the name and address of the machine that it runs on. Every member's certificates are therefore issued for that one machine (HOST0 in the guide).</maml:para>
+            <maml:para>Writes only ClusterConfiguration and omits InitConfiguration. The kubeadm HA etcd guide used this format for the kubeadm API versions v1beta1 and v1beta2. The format has a bug (kubernetes/website#31287): kubeadm issues every member's certificates for the name and address of the machine that runs kubeadm, instead of the member's own name and address.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -13725,7 +13740,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -13786,7 +13801,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ClusterConfigurationOnly</maml:name>
         <maml:description>
-          <maml:para>Writes only ClusterConfiguration and omits InitConfiguration, as the kubeadm HA etcd guide did for v1beta1 and v1beta2. That format has a bug (kubernetes/website#31287): kubeadm then uses the name and address of the machine that it runs on. Every member's certificates are therefore issued for that one machine (HOST0 in the guide).</maml:para>
+          <maml:para>Writes only ClusterConfiguration and omits InitConfiguration. The kubeadm HA etcd guide used this format for the kubeadm API versions v1beta1 and v1beta2. The format has a bug (kubernetes/website#31287): kubeadm issues every member's certificates for the name and address of the machine that runs kubeadm, instead of the member's own name and address.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -13798,7 +13813,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -13851,7 +13866,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -13879,15 +13894,15 @@
         <maml:title>---------- Example 2: Read one configuration ----------</maml:title>
         <dev:code>($topology | New-EtcdKubeadmConfig -Member infra0).Content</dev:code>
         <dev:remarks>
-          <maml:para>Shows the document of one member.</maml:para>
+          <maml:para>Shows the kubeadm configuration of the member infra0.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 3: Write the format of the old kubeadm guide ----------</maml:title>
+        <maml:title>---------- Example 3: Write the format that the kubeadm HA etcd guide used until 2022 ----------</maml:title>
         <dev:code>$members | New-EtcdTopology -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -ClusterConfigurationOnly -StagingPath ./old-page</dev:code>
         <dev:remarks>
-          <maml:para>Writes v1beta2 without InitConfiguration, as the guide did until 2022, so that you can compare it with existing files.</maml:para>
+          <maml:para>Writes configurations with the kubeadm API version v1beta2 and without InitConfiguration. Use this format to compare the output with files that were created from the old guide.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -13929,8 +13944,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet validates the member against the rules of kubeadm and etcd. It does not connect to the host. Pipe the members to New-EtcdTopology.</maml:para>
-      <maml:para>You can pipe CSV rows that have the columns Name and Address: Import-Csv hosts.csv | New-EtcdMember. An empty cell selects the default. Separate several SANs in a cell with semicolons.</maml:para>
+      <maml:para>The cmdlet validates the member against the rules of kubeadm and etcd. It does not connect to the member's host. To create a topology, pipe the member definitions to New-EtcdTopology.</maml:para>
+      <maml:para>You can also create members from CSV rows that have the columns Name and Address: Import-Csv hosts.csv | New-EtcdMember. If a cell is empty, the corresponding parameter keeps its default value. To list several SANs in one cell, separate them with semicolons.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -14046,7 +14061,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraArgs">
           <maml:name>ExtraArg</maml:name>
           <maml:description>
-            <maml:para>Extra etcd arguments for this member, as name=value strings or a hashtable such as @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. They follow the topology's arguments and override those with the same name.</maml:para>
+            <maml:para>Extra etcd arguments for this member, as name=value strings or a hashtable such as @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. These arguments are added after the topology's extra arguments. If the topology sets an argument with the same name, the member's value is used.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdNameValue[]</command:parameterValue>
           <dev:type>
@@ -14058,7 +14073,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraEnvs">
           <maml:name>ExtraEnv</maml:name>
           <maml:description>
-            <maml:para>Extra environment variables for this member's etcd container. They override the topology's variables with the same name. Use NAME=value, @{ NAME = value }, or @{ Name = 'POD_IP'; FieldPath = 'status.podIP' } for a pod field. Requires the kubeadm API v1beta4.</maml:para>
+            <maml:para>Extra environment variables for this member's etcd container. They override the topology's variables with the same name. To set a fixed value, use NAME=value or @{ NAME = value }. To take the value from a pod field, use a hashtable such as @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. This parameter requires kubeadm API version v1beta4.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdEnvironmentVariable[]</command:parameterValue>
           <dev:type>
@@ -14193,7 +14208,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraArgs">
         <maml:name>ExtraArg</maml:name>
         <maml:description>
-          <maml:para>Extra etcd arguments for this member, as name=value strings or a hashtable such as @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. They follow the topology's arguments and override those with the same name.</maml:para>
+          <maml:para>Extra etcd arguments for this member, as name=value strings or a hashtable such as @{ 'listen-metrics-urls' = 'http://127.0.0.1:2381,http://10.0.0.6:2381' }. These arguments are added after the topology's extra arguments. If the topology sets an argument with the same name, the member's value is used.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdNameValue[]</command:parameterValue>
         <dev:type>
@@ -14205,7 +14220,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="True (ByPropertyName)" position="named" aliases="ExtraEnvs">
         <maml:name>ExtraEnv</maml:name>
         <maml:description>
-          <maml:para>Extra environment variables for this member's etcd container. They override the topology's variables with the same name. Use NAME=value, @{ NAME = value }, or @{ Name = 'POD_IP'; FieldPath = 'status.podIP' } for a pod field. Requires the kubeadm API v1beta4.</maml:para>
+          <maml:para>Extra environment variables for this member's etcd container. They override the topology's variables with the same name. To set a fixed value, use NAME=value or @{ NAME = value }. To take the value from a pod field, use a hashtable such as @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. This parameter requires kubeadm API version v1beta4.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdEnvironmentVariable[]</command:parameterValue>
         <dev:type>
@@ -14233,7 +14248,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One etcd member: its name, the address that peers and clients use, and the SSH target of its host. PowerShell converts a string infra0=10.0.0.6 to this type. A member with only a name equals any member with that name, so Where-Object Member -eq infra0 works.</maml:para>
+          <maml:para>An etcd member: its name, the address at which peers and clients reach it, and the SSH target of its host. PowerShell converts a string such as infra0=10.0.0.6 to this type. An object that has only a name is equal to any member with that name. You can therefore filter by member name, as in Where-Object Member -eq infra0.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -14250,7 +14265,7 @@
         <maml:title>---------- Example 2: Define a member with an IPv6 address ----------</maml:title>
         <dev:code>New-EtcdMember infra0 fd00:10::6 -ServerCertSan infra0.example.com</dev:code>
         <dev:remarks>
-          <maml:para>The server certificate is also valid for the DNS name.</maml:para>
+          <maml:para>The member's server certificate will be valid for infra0.example.com as well as for the IPv6 address.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -14258,7 +14273,7 @@
         <maml:title>---------- Example 3: Expose metrics on the member's address ----------</maml:title>
         <dev:code>New-EtcdMember infra0 10.0.0.6 -ExtraArg 'listen-metrics-urls=http://127.0.0.1:2381,http://10.0.0.6:2381'</dev:code>
         <dev:remarks>
-          <maml:para>Prometheus can then read the metrics from outside the host. The kubelet's probes still use the first URL.</maml:para>
+          <maml:para>Prometheus can then read the metrics from outside the host. The kubelet's probes still use the first URL, http://127.0.0.1:2381.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -14297,9 +14312,9 @@
     </command:details>
     <maml:description>
       <maml:para>Every cmdlet that takes an SSH target also accepts the string [user@]host[:port]. Use this cmdlet if you need more settings: keys, certificates, an agent, known_hosts files, the host key policy, jump hosts, timeouts, sudo or passwords.</maml:para>
-      <maml:para>The cmdlet does not connect to the host. Omitted settings come from the topology, then ~/.ssh/config, and then the OpenSSH defaults.</maml:para>
-      <maml:para>Authentication tries certificates first, then identity files, and then the keys in the SSH agent. A password from -Credential is tried last, and only once. Passwords and passphrases stay in memory and are never written to a topology file.</maml:para>
-      <maml:para>Host keys are always checked. The policy Strict accepts only keys in known_hosts. AcceptNew adds unknown keys and refuses changed keys. Pinned accepts only the key with the specified fingerprint.</maml:para>
+      <maml:para>The cmdlet does not connect to the host. A setting that you omit is taken from the topology. If the topology does not have the setting, it is taken from ~/.ssh/config, and otherwise from OpenSSH's defaults.</maml:para>
+      <maml:para>To log in, EtcdHa tries SSH certificates first, then identity files, and then the keys in the SSH agent. A password from -Credential is tried last, and only once. Passwords and passphrases stay in memory and are never written to a topology file.</maml:para>
+      <maml:para>Host keys are always checked, according to one of three host key policies. The Strict policy accepts only keys that are in known_hosts. The AcceptNew policy adds unknown keys to known_hosts and refuses changed keys. The Pinned policy accepts only the key with the fingerprint that you specify.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -14431,7 +14446,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ConnectTimeout</maml:name>
           <maml:description>
-            <maml:para>The time limit to connect and log in. The default comes from the topology, then the SSH configuration, and is otherwise 30 seconds. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>The time limit to connect and log in. Specify a duration such as 90s or 5m, or a number of seconds. If you omit this parameter, the limit is taken from the topology or else from the OpenSSH configuration file. If neither sets a limit, the limit is 30 seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -14455,7 +14470,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SudoMode</maml:name>
           <maml:description>
-            <maml:para>Specifies how commands get root privileges. Auto uses no sudo for root; for other users it uses sudo -n, or the sudo password if one is given and sudo requires it. NonInteractive uses only sudo -n. Password sends the password to sudo. None does not use sudo.</maml:para>
+            <maml:para>Specifies how commands on the host get root privileges. With NonInteractive, commands use sudo -n. With Password, the sudo password is sent to sudo. With None, sudo is not used. With Auto, sudo is not used if the SSH user is root. For any other user, Auto uses sudo -n, but sends the sudo password if sudo requires a password and you specified one.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
@@ -14473,7 +14488,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>JumpHost</maml:name>
           <maml:description>
-            <maml:para>The jump hosts to connect through, in order, as [user@]host[:port] or objects from this cmdlet. Specify none or an empty list for a direct connection. The default comes from the topology, then ProxyJump in the SSH configuration.</maml:para>
+            <maml:para>The jump hosts to connect through, in order. Specify each jump host as [user@]host[:port] or as an object from New-EtcdSshTarget. For a direct connection, specify the word "none" or an empty list. If you omit this parameter, the jump hosts are taken from the topology or else from ProxyJump in the OpenSSH configuration file.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
           <dev:type>
@@ -14485,7 +14500,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowWeakAlgorithms</maml:name>
           <maml:description>
-            <maml:para>Also offers SHA-1, CBC and 3DES, with the lowest priority, for hosts that support nothing stronger. A warning appears if a weak algorithm is negotiated.</maml:para>
+            <maml:para>Allows the weak SSH algorithms SHA-1, CBC and 3DES, for hosts that support nothing stronger. These algorithms are offered with the lowest priority. A warning appears if a connection uses one of them.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -14532,7 +14547,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ConfigFile</maml:name>
           <maml:description>
-            <maml:para>The OpenSSH configuration file to read for this host, or none to read no file. Only the connection and login keywords are used. An unsupported keyword that applies to the host, such as ProxyCommand, causes an error.</maml:para>
+            <maml:para>The OpenSSH configuration file to read for this host. Specify the word "none" to read no file. EtcdHa uses only the keywords in the file that control connecting and logging in. If the file sets an unsupported keyword for this host, such as ProxyCommand, EtcdHa reports an error.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -14667,7 +14682,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ConnectTimeout</maml:name>
         <maml:description>
-          <maml:para>The time limit to connect and log in. The default comes from the topology, then the SSH configuration, and is otherwise 30 seconds. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>The time limit to connect and log in. Specify a duration such as 90s or 5m, or a number of seconds. If you omit this parameter, the limit is taken from the topology or else from the OpenSSH configuration file. If neither sets a limit, the limit is 30 seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -14691,7 +14706,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SudoMode</maml:name>
         <maml:description>
-          <maml:para>Specifies how commands get root privileges. Auto uses no sudo for root; for other users it uses sudo -n, or the sudo password if one is given and sudo requires it. NonInteractive uses only sudo -n. Password sends the password to sudo. None does not use sudo.</maml:para>
+          <maml:para>Specifies how commands on the host get root privileges. With NonInteractive, commands use sudo -n. With Password, the sudo password is sent to sudo. With None, sudo is not used. With Auto, sudo is not used if the SSH user is root. For any other user, Auto uses sudo -n, but sends the sudo password if sudo requires a password and you specified one.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdSudoMode</command:parameterValue>
         <dev:type>
@@ -14703,7 +14718,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>JumpHost</maml:name>
         <maml:description>
-          <maml:para>The jump hosts to connect through, in order, as [user@]host[:port] or objects from this cmdlet. Specify none or an empty list for a direct connection. The default comes from the topology, then ProxyJump in the SSH configuration.</maml:para>
+          <maml:para>The jump hosts to connect through, in order. Specify each jump host as [user@]host[:port] or as an object from New-EtcdSshTarget. For a direct connection, specify the word "none" or an empty list. If you omit this parameter, the jump hosts are taken from the topology or else from ProxyJump in the OpenSSH configuration file.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
         <dev:type>
@@ -14715,7 +14730,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowWeakAlgorithms</maml:name>
         <maml:description>
-          <maml:para>Also offers SHA-1, CBC and 3DES, with the lowest priority, for hosts that support nothing stronger. A warning appears if a weak algorithm is negotiated.</maml:para>
+          <maml:para>Allows the weak SSH algorithms SHA-1, CBC and 3DES, for hosts that support nothing stronger. These algorithms are offered with the lowest priority. A warning appears if a connection uses one of them.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -14763,7 +14778,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ConfigFile</maml:name>
         <maml:description>
-          <maml:para>The OpenSSH configuration file to read for this host, or none to read no file. Only the connection and login keywords are used. An unsupported keyword that applies to the host, such as ProxyCommand, causes an error.</maml:para>
+          <maml:para>The OpenSSH configuration file to read for this host. Specify the word "none" to read no file. EtcdHa uses only the keywords in the file that control connecting and logging in. If the file sets an unsupported keyword for this host, such as ProxyCommand, EtcdHa reports an error.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -14791,7 +14806,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>Where and how a host is reached over SSH. Immutable. PowerShell converts a string [user@]host[:port]; an IPv6 address with a port is written user@[fd00::6]:22. A property left null takes its value from the topology's SSH settings, then from ~/.ssh/config, then from OpenSSH's defaults.</maml:para>
+          <maml:para>The address and settings for connecting to a host over SSH. The object is immutable. PowerShell converts a string of the form [user@]host[:port] to this type. Write an IPv6 address with a port as user@[fd00::6]:22. A property that is null takes its value from the topology's SSH settings, then from ~/.ssh/config, then from OpenSSH's defaults.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -14800,7 +14815,7 @@
         <maml:title>---------- Example 1: Specify a host by address and user ----------</maml:title>
         <dev:code>New-EtcdSshTarget -HostName 10.0.0.6 -UserName ubuntu</dev:code>
         <dev:remarks>
-          <maml:para>Describes sshd on port 22 of 10.0.0.6. Keys and known_hosts are OpenSSH's defaults.</maml:para>
+          <maml:para>Creates a target that logs in to 10.0.0.6 on port 22 as the user ubuntu. OpenSSH's default private keys and known_hosts files are used.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -14824,7 +14839,7 @@
         <maml:title>---------- Example 4: Connect through two jump hosts ----------</maml:title>
         <dev:code>New-EtcdSshTarget etcd0.internal -UserName ubuntu -JumpHost admin@bastion.example.com, inner:2222</dev:code>
         <dev:remarks>
-          <maml:para>Connects to bastion, through it to inner, and through that to etcd0.internal. Each host's key is checked under its own name.</maml:para>
+          <maml:para>The connection goes through bastion.example.com and then through the host "inner" to reach etcd0.internal. The host key of each of the three hosts is looked up in known_hosts under that host's name.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -14832,7 +14847,7 @@
         <maml:title>---------- Example 5: Use a password for login and sudo ----------</maml:title>
         <dev:code>New-EtcdSshTarget 10.0.0.6 -Credential (Get-Credential operator)</dev:code>
         <dev:remarks>
-          <maml:para>Logs in as operator with a key, or with the password if no key is accepted. The same password is used for sudo.</maml:para>
+          <maml:para>Logs in as the user "operator". SSH keys are tried first, and the password is used if the host accepts none of them. The same password is used for sudo.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -14866,13 +14881,14 @@
       <command:verb>New</command:verb>
       <command:noun>EtcdStaticPodManifest</command:noun>
       <maml:description>
-        <maml:para>Creates the etcd static pod manifest for each member in the staging folder, without connecting to any host.</maml:para>
+        <maml:para>Writes each member's etcd static pod manifest to the staging folder, without connecting to any host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet writes MEMBER/etcd.yaml with the content that kubeadm init phase etcd local writes for the topology's Kubernetes version. Install-EtcdStaticPod generates the same manifest itself. Use this cmdlet to review the manifest, store it in git, or deploy it with another tool.</maml:para>
+      <maml:para>For each member, the cmdlet writes MEMBER/etcd.yaml, where MEMBER is the member's name. The file matches the manifest that the command "kubeadm init phase etcd local" writes in the topology's Kubernetes version.</maml:para>
+      <maml:para>Use this cmdlet to review the manifest, store it in git, or deploy it with another tool. You do not need this cmdlet before Install-EtcdStaticPod, because Install-EtcdStaticPod generates the same manifest itself.</maml:para>
       <maml:para>The same topology always produces the same file. A file that is up to date is not changed.</maml:para>
-      <maml:para>Like New-EtcdKubeadmConfig, the cmdlet also saves the topology and its initial-cluster-token as topology.yaml. The result contains the topology with that token, so pipe it to the next step.</maml:para>
+      <maml:para>Like New-EtcdKubeadmConfig, the cmdlet also saves the topology as topology.yaml in the staging folder, including etcd's initial-cluster-token. The output objects contain the topology with the saved token. Pipe them to the next installation cmdlet, so that it uses the same token.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -14892,7 +14908,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -14953,7 +14969,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -15006,7 +15022,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -15034,7 +15050,7 @@
         <maml:title>---------- Example 2: Compare a manifest with the one on a host ----------</maml:title>
         <dev:code>$topology | New-EtcdStaticPodManifest -Member infra0 | Select-Object Sha256, Path</dev:code>
         <dev:remarks>
-          <maml:para>If the host is up to date, sha256sum /etc/kubernetes/manifests/etcd.yaml prints the same hash.</maml:para>
+          <maml:para>Shows the SHA-256 hash of the manifest for infra0. To compare, run "sha256sum /etc/kubernetes/manifests/etcd.yaml" on the member's host. The two hashes are equal if the host is up to date.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -15077,8 +15093,8 @@
     </command:details>
     <maml:description>
       <maml:para>The cmdlet validates names, addresses, ports, versions, SANs and validity periods. It does not connect to any host.</maml:para>
-      <maml:para>By default, each new cluster gets a unique initial-cluster-token. If two clusters had the same addresses and token, they would have the same cluster ID and member IDs. A member with leftover data from the first cluster could then join the second.</maml:para>
-      <maml:para>The staging folder stores the token, so a script produces the same files when you run it again. -NoInitialClusterToken omits the token, as the kubeadm HA etcd guide does.</maml:para>
+      <maml:para>By default, each new cluster gets a unique initial-cluster-token. Without a unique token, two clusters with the same addresses would have the same cluster ID and member IDs. A member with leftover data from the first cluster could then join the second cluster.</maml:para>
+      <maml:para>The token is saved in the staging folder and reused, so your script produces the same files each time you run it. To create a cluster without a token, as the kubeadm HA etcd guide does, use -NoInitialClusterToken.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -15118,7 +15134,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest Kubernetes version for which EtcdHa was tested against kubeadm</dev:defaultValue>
+          <dev:defaultValue>the newest Kubernetes version that EtcdHa was tested with</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubeadmApiVersion</maml:name>
@@ -15320,7 +15336,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generation</maml:name>
           <maml:description>
-            <maml:para>The format of the kubelet's configuration. Flags113, Flags115 and Flags123 put flags in the systemd drop-in, as for Kubernetes 1.13, 1.15 and 1.23. ConfigFile uses a KubeletConfiguration file, as for 1.27 and later. Auto (the default) chooses by the kubelet version on the host.</maml:para>
+            <maml:para>Specifies how the kubelet is configured. The values Flags113, Flags115 and Flags123 write command-line flags to the systemd drop-in. They use the flags for Kubernetes 1.13, 1.15 and 1.23, respectively. The value ConfigFile writes a KubeletConfiguration file, which is the format for Kubernetes 1.27 and later. With Auto (the default), the kubelet version on the host determines the format.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
@@ -15375,7 +15391,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthCheckTimeout</maml:name>
           <maml:description>
-            <maml:para>How long etcd has to become healthy after it starts, before the kubelet restarts it. Specify a TimeSpan or a duration such as 4m (the default). This is kubeadm's timeouts.controlPlaneComponentHealthCheck, or apiServer.timeoutForControlPlane before v1beta4.</maml:para>
+            <maml:para>How long etcd may take to become healthy after it starts. If etcd takes longer, the kubelet restarts it. Specify a TimeSpan or a duration such as 4m (the default). The corresponding kubeadm setting is timeouts.controlPlaneComponentHealthCheck. Before the kubeadm API v1beta4, that setting was apiServer.timeoutForControlPlane.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -15459,7 +15475,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ControlPlane</maml:name>
           <maml:description>
-            <maml:para>The control plane hosts: [user@]host[:port], or the result of New-EtcdSshTarget. Certificate renewal, CA rotation, status and reports include them. Copy-EtcdClientFiles also adds the hosts that it copies to.</maml:para>
+            <maml:para>The Kubernetes control plane hosts that use this etcd cluster. Specify each host as [user@]host[:port] or as an object from New-EtcdSshTarget. The cmdlets for certificate renewal, CA rotation, status and reports also connect to these hosts. When Copy-EtcdClientFiles copies files to a host, it adds that host to this list.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
           <dev:type>
@@ -15471,7 +15487,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SshUser</maml:name>
           <maml:description>
-            <maml:para>The SSH user for hosts whose target does not specify one. The default is the current user.</maml:para>
+            <maml:para>The SSH user name for every host that has no user name in its own SSH settings. The default is the current user.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15483,7 +15499,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SshPort</maml:name>
           <maml:description>
-            <maml:para>The SSH port for hosts whose target does not specify one. The default is 22.</maml:para>
+            <maml:para>The SSH port for every host that has no port in its own SSH settings. The default is 22.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -15495,7 +15511,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>IdentityFile</maml:name>
           <maml:description>
-            <maml:para>The private key files for hosts whose target does not specify any. The default is id_ed25519, id_ecdsa and id_rsa in ~/.ssh.</maml:para>
+            <maml:para>The SSH private key files for every host that has no key files in its own SSH settings. The default is id_ed25519, id_ecdsa and id_rsa in ~/.ssh.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -15507,7 +15523,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KnownHostsFile</maml:name>
           <maml:description>
-            <maml:para>The known_hosts files for hosts whose target does not specify any. The default is ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.</maml:para>
+            <maml:para>The known_hosts files for every host that has no known_hosts files in its own SSH settings. The default is ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -15593,7 +15609,7 @@
             <maml:name>String</maml:name>
             <maml:uri />
           </dev:type>
-          <dev:defaultValue>the newest Kubernetes version for which EtcdHa was tested against kubeadm</dev:defaultValue>
+          <dev:defaultValue>the newest Kubernetes version that EtcdHa was tested with</dev:defaultValue>
         </command:parameter>
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubeadmApiVersion</maml:name>
@@ -15795,7 +15811,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generation</maml:name>
           <maml:description>
-            <maml:para>The format of the kubelet's configuration. Flags113, Flags115 and Flags123 put flags in the systemd drop-in, as for Kubernetes 1.13, 1.15 and 1.23. ConfigFile uses a KubeletConfiguration file, as for 1.27 and later. Auto (the default) chooses by the kubelet version on the host.</maml:para>
+            <maml:para>Specifies how the kubelet is configured. The values Flags113, Flags115 and Flags123 write command-line flags to the systemd drop-in. They use the flags for Kubernetes 1.13, 1.15 and 1.23, respectively. The value ConfigFile writes a KubeletConfiguration file, which is the format for Kubernetes 1.27 and later. With Auto (the default), the kubelet version on the host determines the format.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Auto</command:parameterValue>
@@ -15850,7 +15866,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthCheckTimeout</maml:name>
           <maml:description>
-            <maml:para>How long etcd has to become healthy after it starts, before the kubelet restarts it. Specify a TimeSpan or a duration such as 4m (the default). This is kubeadm's timeouts.controlPlaneComponentHealthCheck, or apiServer.timeoutForControlPlane before v1beta4.</maml:para>
+            <maml:para>How long etcd may take to become healthy after it starts. If etcd takes longer, the kubelet restarts it. Specify a TimeSpan or a duration such as 4m (the default). The corresponding kubeadm setting is timeouts.controlPlaneComponentHealthCheck. Before the kubeadm API v1beta4, that setting was apiServer.timeoutForControlPlane.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -15922,7 +15938,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>ControlPlane</maml:name>
           <maml:description>
-            <maml:para>The control plane hosts: [user@]host[:port], or the result of New-EtcdSshTarget. Certificate renewal, CA rotation, status and reports include them. Copy-EtcdClientFiles also adds the hosts that it copies to.</maml:para>
+            <maml:para>The Kubernetes control plane hosts that use this etcd cluster. Specify each host as [user@]host[:port] or as an object from New-EtcdSshTarget. The cmdlets for certificate renewal, CA rotation, status and reports also connect to these hosts. When Copy-EtcdClientFiles copies files to a host, it adds that host to this list.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
           <dev:type>
@@ -15934,7 +15950,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SshUser</maml:name>
           <maml:description>
-            <maml:para>The SSH user for hosts whose target does not specify one. The default is the current user.</maml:para>
+            <maml:para>The SSH user name for every host that has no user name in its own SSH settings. The default is the current user.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -15946,7 +15962,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SshPort</maml:name>
           <maml:description>
-            <maml:para>The SSH port for hosts whose target does not specify one. The default is 22.</maml:para>
+            <maml:para>The SSH port for every host that has no port in its own SSH settings. The default is 22.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -15958,7 +15974,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>IdentityFile</maml:name>
           <maml:description>
-            <maml:para>The private key files for hosts whose target does not specify any. The default is id_ed25519, id_ecdsa and id_rsa in ~/.ssh.</maml:para>
+            <maml:para>The SSH private key files for every host that has no key files in its own SSH settings. The default is id_ed25519, id_ecdsa and id_rsa in ~/.ssh.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -15970,7 +15986,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KnownHostsFile</maml:name>
           <maml:description>
-            <maml:para>The known_hosts files for hosts whose target does not specify any. The default is ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.</maml:para>
+            <maml:para>The known_hosts files for every host that has no known_hosts files in its own SSH settings. The default is ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -16057,7 +16073,7 @@
           <maml:name>String</maml:name>
           <maml:uri />
         </dev:type>
-        <dev:defaultValue>the newest Kubernetes version for which EtcdHa was tested against kubeadm</dev:defaultValue>
+        <dev:defaultValue>the newest Kubernetes version that EtcdHa was tested with</dev:defaultValue>
       </command:parameter>
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubeadmApiVersion</maml:name>
@@ -16254,7 +16270,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Generation</maml:name>
         <maml:description>
-          <maml:para>The format of the kubelet's configuration. Flags113, Flags115 and Flags123 put flags in the systemd drop-in, as for Kubernetes 1.13, 1.15 and 1.23. ConfigFile uses a KubeletConfiguration file, as for 1.27 and later. Auto (the default) chooses by the kubelet version on the host.</maml:para>
+          <maml:para>Specifies how the kubelet is configured. The values Flags113, Flags115 and Flags123 write command-line flags to the systemd drop-in. They use the flags for Kubernetes 1.13, 1.15 and 1.23, respectively. The value ConfigFile writes a KubeletConfiguration file, which is the format for Kubernetes 1.27 and later. With Auto (the default), the kubelet version on the host determines the format.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdKubeletGeneration</command:parameterValue>
         <dev:type>
@@ -16302,7 +16318,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthCheckTimeout</maml:name>
         <maml:description>
-          <maml:para>How long etcd has to become healthy after it starts, before the kubelet restarts it. Specify a TimeSpan or a duration such as 4m (the default). This is kubeadm's timeouts.controlPlaneComponentHealthCheck, or apiServer.timeoutForControlPlane before v1beta4.</maml:para>
+          <maml:para>How long etcd may take to become healthy after it starts. If etcd takes longer, the kubelet restarts it. Specify a TimeSpan or a duration such as 4m (the default). The corresponding kubeadm setting is timeouts.controlPlaneComponentHealthCheck. Before the kubeadm API v1beta4, that setting was apiServer.timeoutForControlPlane.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -16386,7 +16402,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ControlPlane</maml:name>
         <maml:description>
-          <maml:para>The control plane hosts: [user@]host[:port], or the result of New-EtcdSshTarget. Certificate renewal, CA rotation, status and reports include them. Copy-EtcdClientFiles also adds the hosts that it copies to.</maml:para>
+          <maml:para>The Kubernetes control plane hosts that use this etcd cluster. Specify each host as [user@]host[:port] or as an object from New-EtcdSshTarget. The cmdlets for certificate renewal, CA rotation, status and reports also connect to these hosts. When Copy-EtcdClientFiles copies files to a host, it adds that host to this list.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">EtcdSshTarget[]</command:parameterValue>
         <dev:type>
@@ -16398,7 +16414,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SshUser</maml:name>
         <maml:description>
-          <maml:para>The SSH user for hosts whose target does not specify one. The default is the current user.</maml:para>
+          <maml:para>The SSH user name for every host that has no user name in its own SSH settings. The default is the current user.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -16410,7 +16426,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SshPort</maml:name>
         <maml:description>
-          <maml:para>The SSH port for hosts whose target does not specify one. The default is 22.</maml:para>
+          <maml:para>The SSH port for every host that has no port in its own SSH settings. The default is 22.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -16422,7 +16438,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>IdentityFile</maml:name>
         <maml:description>
-          <maml:para>The private key files for hosts whose target does not specify any. The default is id_ed25519, id_ecdsa and id_rsa in ~/.ssh.</maml:para>
+          <maml:para>The SSH private key files for every host that has no key files in its own SSH settings. The default is id_ed25519, id_ecdsa and id_rsa in ~/.ssh.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -16470,7 +16486,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KnownHostsFile</maml:name>
         <maml:description>
-          <maml:para>The known_hosts files for hosts whose target does not specify any. The default is ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.</maml:para>
+          <maml:para>The known_hosts files for every host that has no known_hosts files in its own SSH settings. The default is ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -16494,7 +16510,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>ConnectTimeout</maml:name>
         <maml:description>
-          <maml:para>The time limit to connect and log in, for hosts whose target does not specify one. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>The time limit for connecting and logging in over SSH. A host's own SSH settings can override this limit. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -16518,7 +16534,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SudoMode</maml:name>
         <maml:description>
-          <maml:para>Specifies how commands get root privileges. Auto uses no sudo for root; for other users it uses sudo -n, or the sudo password if one is given and sudo requires it. NonInteractive uses only sudo -n. Password sends the password to sudo. None does not use sudo.</maml:para>
+          <maml:para>Specifies how commands get root privileges on the hosts. With NonInteractive, commands run with sudo -n. With Password, the sudo password is sent to sudo. With None, sudo is not used. With Auto, sudo is used only if the SSH user is not root. Auto sends the sudo password if you gave one and sudo requires it, and uses sudo -n in all other cases.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdSudoMode</command:parameterValue>
         <dev:type>
@@ -16559,7 +16575,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>One etcd member: its name, the address that peers and clients use, and the SSH target of its host. PowerShell converts a string infra0=10.0.0.6 to this type. A member with only a name equals any member with that name, so Where-Object Member -eq infra0 works.</maml:para>
+          <maml:para>An etcd member: its name, the address at which peers and clients reach it, and the SSH target of its host. PowerShell converts a string such as infra0=10.0.0.6 to this type. An object that has only a name is equal to any member with that name. You can therefore filter by member name, as in Where-Object Member -eq infra0.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -16570,7 +16586,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -16587,7 +16603,7 @@
         <maml:title>---------- Example 2: Read the members from a CSV file and use a jump host ----------</maml:title>
         <dev:code>Import-Csv ./hosts.csv | New-EtcdTopology -Ssh @{ UserName = 'ubuntu'; IdentityFile = '~/.ssh/etcd'; JumpHost = 'bastion' }</dev:code>
         <dev:remarks>
-          <maml:para>The file has the columns Name and Address. All hosts are reached through bastion.</maml:para>
+          <maml:para>The CSV file has the columns Name and Address. All hosts are reached through the jump host named bastion.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -16633,10 +16649,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>etcd keeps the space of deleted data for reuse. Defragmentation returns that space to the file system. A member does not respond while it is defragmented, so the cmdlet proceeds only while all other members are healthy. The leader is last and transfers its leadership first. If a member fails, the remaining members are not changed.</maml:para>
-      <maml:para>By default, a database is defragmented if at least 45% and 100 MiB of it are free. Above 80% of the quota, 20% is enough. Other members are reported as Unchanged.</maml:para>
-      <maml:para>etcd writes the live data to a new file next to the old one. A member without enough disk space for that file is not defragmented.</maml:para>
-      <maml:para>The kubelet restarts an etcd that does not respond for 80 seconds. The cmdlet estimates the duration from the speed of the first member, and refuses a member that would take more than 60 seconds. In that case, use -Offline, which stops etcd, defragments it with the tool in its image, and starts it again.</maml:para>
+      <maml:para>When data is deleted, etcd keeps the freed space inside its database file for reuse. Defragmentation returns that space to the file system. A member does not respond while it is being defragmented, so the cmdlet defragments a member only while all other members are healthy. The leader is defragmented last, after it has transferred the leadership to another member. If defragmentation fails on one member, the cmdlet skips the remaining members.</maml:para>
+      <maml:para>By default, the cmdlet defragments a database if its free space is at least 45% of its size and at least 100 MiB. A database that has grown beyond 80% of its quota is defragmented earlier, as soon as more than 20% of it is free. A member whose database has too little free space is skipped and reported as Unchanged.</maml:para>
+      <maml:para>During defragmentation, etcd copies its data to a new database file next to the old file. The cmdlet does not defragment a member whose disk has no room for the new file.</maml:para>
+      <maml:para>The kubelet restarts etcd if etcd does not respond for 80 seconds. The cmdlet therefore refuses to defragment a running member if it expects the defragmentation to take more than 60 seconds. The estimate is based on how fast the first member was defragmented. If the cmdlet refuses, use -Offline. With -Offline, the cmdlet stops etcd, defragments the database with a tool from the etcd image, and starts etcd again.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdDefragmentation for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DatabaseFullDefrag.</maml:para>
     </maml:description>
@@ -16682,7 +16698,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Offline</maml:name>
           <maml:description>
-            <maml:para>Stops each member during its defragmentation. Use this for a database that takes more than a minute.</maml:para>
+            <maml:para>Stops each member while its database is defragmented. Use this switch if defragmenting a database takes more than a minute.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -16693,7 +16709,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Pause</maml:name>
           <maml:description>
-            <maml:para>The pause after defragmenting one member and before the next. It lets clients that were delayed catch up. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to pause between the defragmentation of two members. The pause lets clients finish the requests that defragmentation delayed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -16740,7 +16756,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -16776,7 +16792,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -16861,7 +16877,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Offline</maml:name>
         <maml:description>
-          <maml:para>Stops each member during its defragmentation. Use this for a database that takes more than a minute.</maml:para>
+          <maml:para>Stops each member while its database is defragmented. Use this switch if defragmenting a database takes more than a minute.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -16873,7 +16889,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Pause</maml:name>
         <maml:description>
-          <maml:para>The pause after defragmenting one member and before the next. It lets clients that were delayed catch up. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to pause between the defragmentation of two members. The pause lets clients finish the requests that defragmentation delayed. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -16921,7 +16937,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -16957,7 +16973,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -17010,7 +17026,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -17021,7 +17037,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17072,14 +17088,14 @@
       <command:verb>Protect</command:verb>
       <command:noun>EtcdSnapshot</command:noun>
       <maml:description>
-        <maml:para>Encrypts a backup snapshot for one or more certificates.</maml:para>
+        <maml:para>Encrypts a backup snapshot with the public keys of one or more certificates.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Only the holder of a matching private key can decrypt the file. The encrypted file is written next to the snapshot, with the suffix .cms. The snapshot is kept; delete it if you want only the encrypted copy. A damaged snapshot is refused.</maml:para>
-      <maml:para>The SHA-256 of an encrypted backup is recorded in its backup.json, so that Remove-EtcdBackup can verify it without a key.</maml:para>
-      <maml:para>The format is CMS with AES-256, for RSA keys. Unprotect-EtcdSnapshot decrypts files of any size. openssl cms -decrypt -binary -inform DER also works, but for a 1 GB snapshot it takes minutes and needs three times that much memory.</maml:para>
-      <maml:para>Anyone who has the certificate can encrypt a file, so successful decryption does not show who created it.</maml:para>
+      <maml:para>To decrypt the snapshot, you need the private key of one of these certificates. The encrypted file is written next to the snapshot, with the suffix .cms. The unencrypted snapshot is kept; delete it if you want only the encrypted copy. The cmdlet refuses to encrypt a damaged snapshot.</maml:para>
+      <maml:para>The SHA-256 of the encrypted file is recorded in the backup's metadata file, backup.json. Remove-EtcdBackup uses this hash to verify the encrypted file without a private key.</maml:para>
+      <maml:para>The file format is Cryptographic Message Syntax (CMS) with AES-256. The certificates must have RSA keys. Unprotect-EtcdSnapshot decrypts files of any size. You can also decrypt the file with the command openssl cms -decrypt -binary -inform DER. However, openssl needs several minutes and 3 GB of memory for a 1 GB snapshot.</maml:para>
+      <maml:para>Anyone who has the certificate can encrypt a file, so successful decryption does not prove who created the file.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -17100,7 +17116,7 @@
         <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>CertificatePath</maml:name>
           <maml:description>
-            <maml:para>The paths of certificates with RSA keys, in PEM or DER format. The private key of any of them can decrypt the file.</maml:para>
+            <maml:para>The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be in PEM or DER format. The private key of any one of them can decrypt the snapshot.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -17149,7 +17165,7 @@
       <command:parameter required="true" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>CertificatePath</maml:name>
         <maml:description>
-          <maml:para>The paths of certificates with RSA keys, in PEM or DER format. The private key of any of them can decrypt the file.</maml:para>
+          <maml:para>The paths of the certificates to encrypt the snapshot for. The certificates must have RSA keys and be in PEM or DER format. The private key of any one of them can decrypt the snapshot.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -17210,7 +17226,7 @@
         <maml:title>---------- Example 1: Encrypt all backups that are not yet encrypted ----------</maml:title>
         <dev:code>Get-EtcdBackup ./backups | Where-Object { -not $_.IsEncrypted -and -not (Test-Path "$($_.Path).cms") } | Protect-EtcdSnapshot -CertificatePath ./safe.crt</dev:code>
         <dev:remarks>
-          <maml:para>You need the private key of safe.crt to decrypt them. Store that key separately.</maml:para>
+          <maml:para>You need the private key of safe.crt to decrypt the backups. Store that key separately from the backups.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -17248,11 +17264,11 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Scheduled backups do not need the workstation. At each interval, the leader's host saves a snapshot, verifies it, and records the backup in the etcd key /etcdha/last-backup. The other hosts take a backup if the current leader has recorded none within the interval, or if there is no leader.</maml:para>
-      <maml:para>The hosts use the etcdctl in the etcd container and their existing client certificate. A backup that would fill the disk is skipped.</maml:para>
+      <maml:para>Scheduled backups do not need the workstation. Once per backup interval, the leader's host saves a snapshot and verifies it. That host then writes the time of the backup to the etcd key /etcdha/last-backup. The other hosts take a backup only if the current leader has not recorded a backup within the interval, or if there is no leader.</maml:para>
+      <maml:para>Each host runs etcdctl from the etcd container, with a client certificate that is already on the host. A backup that would fill the disk is skipped.</maml:para>
       <maml:para>The backups are stored in /var/lib/etcdha/backups, which only root can read. To use another disk, make that path a link or a mount point. The backups contain every secret of the cluster. If a host is lost, its backups are lost too, so download them regularly with Copy-EtcdBackup.</maml:para>
-      <maml:para>Each host that was changed takes its first backup immediately, so that you see problems at once.</maml:para>
-      <maml:para>The schedule is recorded in the topology file and in the staging folder. New, replaced and restored hosts then get the timer, and Compare-EtcdCluster and Get-EtcdCluster check it. Without parameters, the command applies the recorded schedule.</maml:para>
+      <maml:para>Each host on which the cmdlet installs or changes the schedule takes a backup immediately, so that you see problems at once.</maml:para>
+      <maml:para>The schedule is saved in the topology file and in the staging folder. Hosts that you later add, replace or restore also get the backup timer. Compare-EtcdCluster and Get-EtcdCluster check the backup timer. If you specify no schedule parameters, the cmdlet applies the saved schedule.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
@@ -17310,7 +17326,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -17346,7 +17362,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -17443,7 +17459,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -17479,7 +17495,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -17532,7 +17548,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -17543,7 +17559,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -17552,12 +17568,12 @@
         <maml:title>---------- Example 1: Back up every six hours ----------</maml:title>
         <dev:code>$topology | Register-EtcdBackupSchedule</dev:code>
         <dev:remarks>
-          <maml:para>The Details of the result show the same status as Get-EtcdBackupSchedule.</maml:para>
+          <maml:para>The Details property of the returned object shows the same status as Get-EtcdBackupSchedule.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Back up every hour and keep one day ----------</maml:title>
+        <maml:title>---------- Example 2: Back up every hour and keep one day of backups ----------</maml:title>
         <dev:code>$topology | Register-EtcdBackupSchedule -Interval 1h -KeepLast 24</dev:code>
         <dev:remarks>
           <maml:para>Each host keeps up to 24 backups.</maml:para>
@@ -17598,10 +17614,10 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>A backup is kept if any -Keep parameter selects it. Backups are counted separately for each cluster ID. A restored cluster has a new ID.</maml:para>
-      <maml:para>The newest backup and the newest verified backup of each cluster are always kept. The verified backup is checked again before anything is removed. If it is damaged, the next verified backup is kept instead.</maml:para>
-      <maml:para>An encrypted backup is verified against the SHA-256 that Protect-EtcdSnapshot recorded. One without a recorded hash does not count as verified. If no backup of a cluster can be verified, none of that cluster's backups is removed.</maml:para>
-      <maml:para>The cmdlet removes only backups that Backup-EtcdCluster created, including their .cluster folders. It also removes files that an interrupted backup left at least one day ago.</maml:para>
+      <maml:para>A backup is kept if at least one retention parameter, such as -KeepLast or -KeepDaily, selects it. The retention parameters apply separately to the backups of each cluster ID. A restore gives a cluster a new ID, so the backups from before a restore are counted separately from the later backups.</maml:para>
+      <maml:para>For each cluster, the cmdlet always keeps the newest backup, and also the newest backup that has passed verification. Before it removes anything, the cmdlet verifies that backup again. If the backup is now damaged, the cmdlet keeps the next older verified backup instead.</maml:para>
+      <maml:para>To verify an encrypted backup, the cmdlet compares it with the SHA-256 hash that Protect-EtcdSnapshot recorded. An encrypted backup without a recorded hash does not count as verified. If no backup of a cluster can be verified, the cmdlet keeps all backups of that cluster.</maml:para>
+      <maml:para>The cmdlet removes only backups that Backup-EtcdCluster created. When it removes a snapshot file NAME.db, it also removes the accompanying folder NAME.cluster. Files that an interrupted backup left behind are removed if they are at least one day old.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -17658,7 +17674,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KeepWeekly</maml:name>
           <maml:description>
-            <maml:para>The number of weekly backups to keep. The cmdlet keeps the newest backup of each week (Monday to Sunday, UTC), starting with the most recent week. Weeks without a backup do not count.</maml:para>
+            <maml:para>The number of weeks for which to keep one backup each. Starting with the most recent week, the cmdlet keeps the newest backup of each week (Monday to Sunday, UTC). Weeks without a backup do not count toward this number.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
           <dev:type>
@@ -17754,7 +17770,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KeepWeekly</maml:name>
         <maml:description>
-          <maml:para>The number of weekly backups to keep. The cmdlet keeps the newest backup of each week (Monday to Sunday, UTC), starting with the most recent week. Weeks without a backup do not count.</maml:para>
+          <maml:para>The number of weeks for which to keep one backup each. Starting with the most recent week, the cmdlet keeps the newest backup of each week (Monday to Sunday, UTC). Weeks without a backup do not count toward this number.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">Int32</command:parameterValue>
         <dev:type>
@@ -17873,13 +17889,13 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cluster size decreases by one. A leader transfers its leadership first. The removal is refused if too few healthy members would remain. During a Corrupt alarm, it is also refused for a healthy member whose data matches the majority.</maml:para>
-      <maml:para>On the host, the cmdlet removes the manifest from the manifest folder and waits for etcd to exit. It then renames the certificates, the kubelet files and the data. Nothing is deleted. If the host is unreachable, the cmdlet reports that; do not bring that host back online unchanged.</maml:para>
-      <maml:para>A healthy member is stopped before it is removed, so that it finishes the requests that it has accepted. If stopping the member would lose the quorum, as in a cluster of two, the member is removed while it is running, with a warning. If the command is interrupted between the stop and the removal, run the command again, or run Start-EtcdMember.</maml:para>
-      <maml:para>If the member has the CA key, the topology gets caKeyHost: none. The removal is refused if the staging folder has no copy of the key.</maml:para>
+      <maml:para>The cluster size decreases by one. If the member is the leader, the leadership is first transferred to another member. The cmdlet refuses the removal if too few healthy members would remain. While etcd has a Corrupt alarm, the cmdlet also refuses to remove a healthy member that has the same data as the majority of the members.</maml:para>
+      <maml:para>On the member's host, the cmdlet moves the etcd manifest out of the manifest folder and waits for etcd to exit. It then renames the certificates, the kubelet files and the etcd data. Nothing is deleted. If the host is unreachable, the cmdlet reports that it could not uninstall the member. In that case, do not bring the host back online with its old etcd installation.</maml:para>
+      <maml:para>A healthy member is stopped before it is removed from etcd's member list, so that it can finish its pending requests. If stopping the member would break the quorum, as in a cluster of two, the cmdlet writes a warning and removes the member while it is still running. If the command is interrupted after the stop but before the removal, run the command again to finish the removal. To keep the member instead, run Start-EtcdMember.</maml:para>
+      <maml:para>If the member's host stores the CA key, the cmdlet sets the topology's caKeyHost field to none. In that case, the staging folder must have a copy of the CA key, or the cmdlet refuses the removal.</maml:para>
       <maml:para>To uninstall a member from its host but keep it in the member list, use Uninstall-EtcdMember.</maml:para>
-      <maml:para>To remove a member that is not in the topology, use -MemberId with the ID that Get-EtcdMember shows. Its host is not changed.</maml:para>
-      <maml:para>The result contains the new topology. The topology file and the staging folder are also updated. Run Update-EtcdExternalConfig to remove the member from the API servers.</maml:para>
+      <maml:para>To remove a member that is not in the topology, use -MemberId with the ID that Get-EtcdMember shows. The cmdlet does not change the host of such a member.</maml:para>
+      <maml:para>The cmdlet's output contains the new topology. The topology file and the staging folder are also updated. Afterwards, run Update-EtcdExternalConfig to remove the member from the API servers' list of etcd endpoints.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
     </maml:description>
@@ -17924,7 +17940,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait until the removal is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to reach a state in which the member can be removed safely. After the removal, the cmdlet waits up to the same time for the cluster to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -17948,7 +17964,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -17984,7 +18000,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -18069,7 +18085,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait until the removal is safe, and for the cluster to become healthy afterwards. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the cluster to reach a state in which the member can be removed safely. After the removal, the cmdlet waits up to the same time for the cluster to become healthy. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -18093,7 +18109,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -18129,7 +18145,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -18182,7 +18198,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -18193,7 +18209,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -18210,7 +18226,7 @@
         <maml:title>---------- Example 2: Remove a member that is not in the topology ----------</maml:title>
         <dev:code>$topology | Remove-EtcdMember -MemberId 8211f1d0f64f3269</dev:code>
         <dev:remarks>
-          <maml:para>Use this for a member that was added with etcdctl. Get-EtcdMember shows it as NotInTopology.</maml:para>
+          <maml:para>Use -MemberId for a member that was added with etcdctl. Get-EtcdMember shows such a member as NotInTopology.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -18248,14 +18264,14 @@
       <command:verb>Remove</command:verb>
       <command:noun>EtcdStaging</command:noun>
       <maml:description>
-        <maml:para>Removes the private keys and safety snapshots from a staging folder, or all files that EtcdHa wrote there.</maml:para>
+        <maml:para>Removes the private keys and etcd snapshots from a staging folder. With -All, the cmdlet removes all files that EtcdHa wrote there.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>By default, the cmdlet removes the members' private keys and the CA key. It keeps the certificates and configurations, so that Test-EtcdMemberFiles can still compare them.</maml:para>
-      <maml:para>The CA key cannot be re-created, and you need it to renew certificates. Use -KeepCaKey, or make sure that you have a copy on the first host or in secure storage.</maml:para>
-      <maml:para>The safety snapshots that repairs, upgrades and CA rotations saved are always removed, because they hold every secret of the cluster. To keep one, move it out of the folder first.</maml:para>
-      <maml:para>-All also removes the configurations, certificates and topology. Files that EtcdHa did not write are kept.</maml:para>
+      <maml:para>By default, the cmdlet removes the members' private keys and the CA key. It keeps the certificates and configurations, so that Test-EtcdMemberFiles can still compare them with the files on the hosts.</maml:para>
+      <maml:para>The CA key cannot be re-created, and you need it to renew certificates. Either use -KeepCaKey, or make sure that a copy of the CA key exists on the first member's host or in secure storage.</maml:para>
+      <maml:para>Repairs, upgrades and CA rotations save etcd snapshots in the staging folder as a precaution. The cmdlet always removes these snapshots, because they hold every secret of the cluster. To keep a snapshot, move it out of the folder first.</maml:para>
+      <maml:para>With -All, the cmdlet also removes the configurations, the certificates and the staging folder's copy of the topology. Files that EtcdHa did not write are kept.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -18334,7 +18350,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>All</maml:name>
           <maml:description>
-            <maml:para>Removes everything EtcdHa wrote, not only keys.</maml:para>
+            <maml:para>Removes all files that EtcdHa wrote in the staging folder, including the certificates, configurations and topology.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -18393,7 +18409,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>All</maml:name>
         <maml:description>
-          <maml:para>Removes everything EtcdHa wrote, not only keys.</maml:para>
+          <maml:para>Removes all files that EtcdHa wrote in the staging folder, including the certificates, configurations and topology.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -18524,12 +18540,12 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet removes the member from the cluster and adds it again, so that it copies the data from the other members. Its old data directory is renamed, not deleted. Until the member is a voter again, the cluster tolerates one failure fewer.</maml:para>
-      <maml:para>Use it for a reinstalled host, a member that did not finish joining, or a wiped or damaged data directory ("has already been bootstrapped" or "tocommit … is out of range" in the etcd log). A member that is down but still has its data needs only to be started.</maml:para>
-      <maml:para>A healthy member is repaired only if its data differs from the majority (see Compare-EtcdData). The Corrupt alarm is then cleared.</maml:para>
-      <maml:para>The cmdlet first runs the checks of Test-EtcdHost and saves a verified snapshot in the staging folder. The snapshot contains every secret of the cluster. If the snapshot fails, nothing is changed; -SkipSnapshot skips it. To resume an interrupted repair, run the same command on any workstation that has the staging folder.</maml:para>
-      <maml:para>With -Address, the member moves to a replacement host. It needs new certificates, which requires the CA key. If the old host is reachable, the member is uninstalled from it, as with Remove-EtcdMember. The member keeps its name, its arguments and any DNS name, which must resolve to the new host.</maml:para>
-      <maml:para>The result contains the new topology. Run Update-EtcdExternalConfig to update the API servers.</maml:para>
+      <maml:para>The cmdlet removes the member from the cluster and adds it again. The member then copies the data from the other members. Its old data directory is renamed, not deleted. Until the member is a voter again, the cluster tolerates one failure fewer.</maml:para>
+      <maml:para>Use this cmdlet if a host was reinstalled, if a member did not finish joining the cluster, or if a data directory was wiped or damaged. With a wiped or damaged data directory, the etcd log shows "has already been bootstrapped" or "tocommit … is out of range". If a member is down but still has its data, start the member instead of repairing it.</maml:para>
+      <maml:para>The cmdlet repairs a healthy member only if the member's data differs from the data that a majority of the members have (see Compare-EtcdData). After such a repair, the cmdlet clears etcd's Corrupt alarm.</maml:para>
+      <maml:para>Before the repair, the cmdlet runs the checks of Test-EtcdHost and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster. If the snapshot cannot be saved, the cmdlet stops without changing anything. To repair without a snapshot, specify -SkipSnapshot. To resume an interrupted repair, run the same command on any workstation that has the staging folder.</maml:para>
+      <maml:para>With -Address, the cmdlet moves the member to a replacement host. The member then needs new certificates, so the CA's private key must be available. If the old host is reachable, the cmdlet uninstalls the member from that host, as Remove-EtcdMember does. The member keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the name must resolve to the new host.</maml:para>
+      <maml:para>The Topology property of the returned object contains the new topology. Afterwards, run Update-EtcdExternalConfig to update the etcd endpoints of the API servers.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_ReplaceHost.</maml:para>
     </maml:description>
@@ -18626,7 +18642,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -18650,7 +18666,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -18686,7 +18702,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -18819,7 +18835,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -18843,7 +18859,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -18879,7 +18895,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -18932,7 +18948,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -18943,7 +18959,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19002,9 +19018,9 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The next member restarts only after all previously healthy members have been healthy for 5 seconds. The leader restarts last and transfers its leadership first.</maml:para>
-      <maml:para>The cmdlet verifies that each member has a new, healthy process. If a member does not recover, the remaining members are not restarted.</maml:para>
-      <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRestart for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
+      <maml:para>Before each restart, the cmdlet waits until all previously healthy members have been healthy for 5 seconds. The leader is restarted last. Before the leader is restarted, its leadership is transferred to another member.</maml:para>
+      <maml:para>After each restart, the cmdlet verifies that the member runs a new etcd process and is healthy. If a member does not recover, the remaining members are not restarted.</maml:para>
+      <maml:para>The cmdlet returns one EtcdOperation object. The Details property of that object contains an EtcdMemberRestart object for each member. If the rolling restart fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
     <command:syntax>
@@ -19025,7 +19041,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+            <maml:para>Restarts a member even if the cluster loses its quorum while the member is down. For example, a single-member cluster always loses its quorum during a restart. If the cluster has a temporary problem, the cmdlet still waits for that problem to clear before the restart.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19036,7 +19052,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>The timeout for each of three waits in a member's restart: until the restart is safe, until the kubelet has started etcd, and until the cluster is healthy. If the kubelet delays etcd's start because of earlier crashes (crash back-off), the cmdlet restarts the kubelet to end the delay. Restarting the kubelet stops no container. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>The timeout for each of the three waits in a member's restart. The cmdlet waits until the restart is safe, then until the kubelet has started etcd, and then until the cluster is healthy. Specify a duration such as 90s or 5m, or a number of seconds. If the kubelet delays etcd's start because of earlier crashes (CrashLoopBackOff), the cmdlet restarts the kubelet to end the delay. Restarting the kubelet does not stop any container.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -19060,7 +19076,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -19096,7 +19112,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -19157,7 +19173,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary problems to clear.</maml:para>
+          <maml:para>Restarts a member even if the cluster loses its quorum while the member is down. For example, a single-member cluster always loses its quorum during a restart. If the cluster has a temporary problem, the cmdlet still waits for that problem to clear before the restart.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19169,7 +19185,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>The timeout for each of three waits in a member's restart: until the restart is safe, until the kubelet has started etcd, and until the cluster is healthy. If the kubelet delays etcd's start because of earlier crashes (crash back-off), the cmdlet restarts the kubelet to end the delay. Restarting the kubelet stops no container. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>The timeout for each of the three waits in a member's restart. The cmdlet waits until the restart is safe, then until the kubelet has started etcd, and then until the cluster is healthy. Specify a duration such as 90s or 5m, or a number of seconds. If the kubelet delays etcd's start because of earlier crashes (CrashLoopBackOff), the cmdlet restarts the kubelet to end the delay. Restarting the kubelet does not stop any container.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -19193,7 +19209,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -19229,7 +19245,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -19282,7 +19298,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -19293,7 +19309,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -19302,7 +19318,7 @@
         <maml:title>---------- Example 1: Restart all members ----------</maml:title>
         <dev:code>$topology | Restart-EtcdMember</dev:code>
         <dev:remarks>
-          <maml:para>Prompts once, then restarts the members one at a time.</maml:para>
+          <maml:para>Prompts once for confirmation, and then restarts the members one at a time.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -19310,7 +19326,7 @@
         <maml:title>---------- Example 2: Restart one member ----------</maml:title>
         <dev:code>$topology | Restart-EtcdMember -Member infra1 -Confirm:$false</dev:code>
         <dev:remarks>
-          <maml:para>The restart is refused if the other members would not have a quorum.</maml:para>
+          <maml:para>Restarts infra1 without prompting. The cmdlet refuses the restart if the cluster would lose its quorum while infra1 is down.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -19348,13 +19364,13 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>A restore is the last resort, because it loses everything that was written after the snapshot. Run Get-EtcdRecoveryOption first to compare the options.</maml:para>
-      <maml:para>The restore is refused if the cluster still has a quorum, or if enough members have their data to regain it. It is also refused if a host is unreachable and not named with -LostMember, because an old member must never contact the restored cluster.</maml:para>
-      <maml:para>The cmdlet verifies the snapshot before it changes anything. It then restores the data next to the old data on every host, with the restore tool in the member's etcd image. When all hosts are ready, it stops the old members, renames their data directories, and starts all members together with a new cluster token.</maml:para>
-      <maml:para>Finally, it verifies that the member list is correct, all members have the same data, no alarm is active, and each member accepts a write.</maml:para>
-      <maml:para>With -FromMember, the member is stopped and its data is verified on the workstation. This temporarily needs space in the staging folder.</maml:para>
-      <maml:para>The revision is raised to a 14-digit number that is based on the workstation's clock. Clients that watch keys therefore never see the revision decrease, even if you restore the same snapshot twice.</maml:para>
-      <maml:para>Kubernetes components cache data from before the restore. The command restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If that fails, etcd stays restored and an error names the API servers that are left. You restart the controller managers, schedulers and kubelets yourself; a warning shows the commands.</maml:para>
+      <maml:para>A restore is the last resort, because it loses everything that was written after the snapshot was taken. Run Get-EtcdRecoveryOption first to compare the ways to recover the cluster.</maml:para>
+      <maml:para>The cmdlet refuses to restore a cluster that still has a quorum, or that could regain a quorum because enough members still have their data. The cmdlet also refuses if a member's host is unreachable, unless you name that member with -LostMember. The reason is that an old member on that host must never contact the restored cluster.</maml:para>
+      <maml:para>The cmdlet verifies the snapshot before it changes anything. On every host, the cmdlet then restores the snapshot into a new directory next to the old data, using the restore tool in the member's etcd image. When all hosts have the restored data, the cmdlet stops the old members and renames their data directories. It then starts all members together with a new initial-cluster-token.</maml:para>
+      <maml:para>Finally, the cmdlet verifies that the member list is correct, all members have the same data, no alarm is active, and each member accepts a write.</maml:para>
+      <maml:para>With -FromMember, the cmdlet stops the surviving member and verifies a copy of that member's data on the workstation. The copy temporarily needs disk space in the staging folder.</maml:para>
+      <maml:para>The cmdlet raises the etcd revision of the restored data to a 14-digit number that is based on the workstation's clock. Clients that watch etcd keys therefore never see the revision decrease, even if you restore the same snapshot twice.</maml:para>
+      <maml:para>Kubernetes components must be restarted, because their caches hold data from before the restore. The cmdlet restarts the API servers on the topology's control plane hosts, one at a time, as Update-EtcdExternalConfig -Restart does. If an API server fails to restart, the etcd restore stays in effect, and an error names the API servers that still need a restart. You must restart the controller managers, schedulers and kubelets yourself. A warning shows the commands for those restarts.</maml:para>
       <maml:para>To resume an interrupted restore, run the same command on any workstation that has the staging folder.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdClusterRestore. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_DisasterRecovery.</maml:para>
@@ -19413,7 +19429,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
           <maml:description>
-            <maml:para>Accepts a file that has no checksum, such as a database copied from a data directory. This is etcdutl's --skip-hash-check. A damaged file is still refused.</maml:para>
+            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19424,7 +19440,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowForeignSnapshot</maml:name>
           <maml:description>
-            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot is considered to belong to another cluster if none of the member addresses stored in it is in the topology.</maml:para>
+            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot counts as belonging to another cluster if the snapshot and the topology have no member address in common.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19470,7 +19486,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -19555,7 +19571,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
           <maml:name>Backup</maml:name>
           <maml:description>
-            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Also specify the current topology file.</maml:para>
+            <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. You must also specify the cluster's current topology file with -Topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
           <dev:type>
@@ -19591,7 +19607,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipHashCheck</maml:name>
           <maml:description>
-            <maml:para>Accepts a file that has no checksum, such as a database copied from a data directory. This is etcdutl's --skip-hash-check. A damaged file is still refused.</maml:para>
+            <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19602,7 +19618,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowForeignSnapshot</maml:name>
           <maml:description>
-            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot is considered to belong to another cluster if none of the member addresses stored in it is in the topology.</maml:para>
+            <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot counts as belonging to another cluster if the snapshot and the topology have no member address in common.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -19648,7 +19664,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -19804,7 +19820,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -19901,7 +19917,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="True (ByValue)" position="named" aliases="none">
         <maml:name>Backup</maml:name>
         <maml:description>
-          <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. Also specify the current topology file.</maml:para>
+          <maml:para>The backup to restore, from Get-EtcdBackup or Backup-EtcdCluster. You must also specify the cluster's current topology file with -Topology.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdBackup</command:parameterValue>
         <dev:type>
@@ -19949,7 +19965,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SkipHashCheck</maml:name>
         <maml:description>
-          <maml:para>Accepts a file that has no checksum, such as a database copied from a data directory. This is etcdutl's --skip-hash-check. A damaged file is still refused.</maml:para>
+          <maml:para>Accepts a snapshot file that has no checksum, such as a database copied from a data directory. This switch corresponds to etcdutl's --skip-hash-check. Even with this switch, the cmdlet refuses a snapshot file that it finds to be damaged.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -19961,7 +19977,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowForeignSnapshot</maml:name>
         <maml:description>
-          <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot is considered to belong to another cluster if none of the member addresses stored in it is in the topology.</maml:para>
+          <maml:para>Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot counts as belonging to another cluster if the snapshot and the topology have no member address in common.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -20009,7 +20025,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -20086,7 +20102,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
       <command:inputType>
@@ -20106,7 +20122,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20131,7 +20147,7 @@
         <maml:title>---------- Example 3: Restore from the only member that still has its data ----------</maml:title>
         <dev:code>$topology | Restore-EtcdCluster -FromMember infra0 -ClusterName prod -LostMember infra2</dev:code>
         <dev:remarks>
-          <maml:para>The host of infra2 is lost. When you have a replacement host, add the member again with Repair-EtcdMember.</maml:para>
+          <maml:para>Restores the cluster from the data of infra0. The host of infra2 is lost. When you have a replacement host, add infra2 again with Repair-EtcdMember.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -20165,12 +20181,12 @@
       <command:verb>Set</command:verb>
       <command:noun>EtcdMember</command:noun>
       <maml:description>
-        <maml:para>Changes the IP address of a member or renames it, and keeps its data.</maml:para>
+        <maml:para>Changes the IP address or the name of a member, and keeps the member's data.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
       <maml:para>With -Address, the member moves to another IP address of the same host. With -NewName, the member is renamed. The member keeps its ID and its data, gets new certificates, and restarts once. The other members do not restart.</maml:para>
-      <maml:para>The command is refused if the other members would not keep a quorum during the restart. If it is interrupted, run it again. To move a member to a different host, use Repair-EtcdMember -Address.</maml:para>
+      <maml:para>The cmdlet refuses to continue if the cluster would lose its quorum while the member restarts. If the cmdlet is interrupted, run it again. To move a member to a different host, use Repair-EtcdMember -Address.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
@@ -20203,7 +20219,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Restarts the member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
+            <maml:para>Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20231,7 +20247,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -20255,7 +20271,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -20291,7 +20307,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20352,7 +20368,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>NewName</maml:name>
           <maml:description>
-            <maml:para>The new name: an RFC 1123 subdomain in lower case.</maml:para>
+            <maml:para>The member's new name. It must be a lower-case RFC 1123 subdomain.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -20364,7 +20380,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Restarts the member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
+            <maml:para>Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -20392,7 +20408,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HealthTimeout</maml:name>
           <maml:description>
-            <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+            <maml:para>How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
           <dev:type>
@@ -20416,7 +20432,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -20452,7 +20468,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20525,7 +20541,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>NewName</maml:name>
         <maml:description>
-          <maml:para>The new name: an RFC 1123 subdomain in lower case.</maml:para>
+          <maml:para>The member's new name. It must be a lower-case RFC 1123 subdomain.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -20537,7 +20553,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Restarts the member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
+          <maml:para>Restarts the member even if the cluster loses its quorum during the restart. A single-member cluster always loses its quorum during a restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -20561,7 +20577,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HealthTimeout</maml:name>
         <maml:description>
-          <maml:para>How long to wait for the cluster to be healthy enough for each change, and how long to wait for it to become healthy again after the change. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
+          <maml:para>How long to wait for the cluster to become healthy. The timeout applies separately before and after each change to the cluster. Specify a duration such as 90s or 5m, or a number of seconds.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">TimeSpan</command:parameterValue>
         <dev:type>
@@ -20585,7 +20601,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -20621,7 +20637,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -20674,7 +20690,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -20685,7 +20701,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -20694,7 +20710,7 @@
         <maml:title>---------- Example 1: Change the address of a member ----------</maml:title>
         <dev:code>$topology = ($topology | Set-EtcdMember -Member infra1 -Address 10.0.1.7).Topology</dev:code>
         <dev:remarks>
-          <maml:para>The host must already have the new address. The returned topology has the new address.</maml:para>
+          <maml:para>The new address must already be assigned to the member's host. The cmdlet returns a topology that contains the new address.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -20744,8 +20760,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet restores the manifest that Stop-EtcdMember moved, without changes. Healthy members are not affected. If an earlier run already started a member, the cmdlet only waits for it. If the whole cluster was stopped, start all members in one command.</maml:para>
-      <maml:para>A member is refused if its data is missing, if it was removed from the cluster, or if the cluster was bootstrapped again. The error names the cmdlet that fixes the problem.</maml:para>
+      <maml:para>Stop-EtcdMember moves a member's manifest out of the static pod folder. This cmdlet moves the unchanged manifest back. Healthy members are not affected. If the manifest is already back in place, the cmdlet only waits until the member is healthy. If the whole cluster was stopped, start all members in one command.</maml:para>
+      <maml:para>The cmdlet refuses to start a member whose data is missing or that was removed from the cluster. It also refuses if the cluster was recreated while the member was stopped. In each case, the error names the cmdlet that fixes the problem.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberStatus for each member that was started. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
@@ -20791,7 +20807,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -20827,7 +20843,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -20912,7 +20928,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -20948,7 +20964,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -21001,7 +21017,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -21012,7 +21028,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -21059,9 +21075,9 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>A stopped member stays in the cluster. It stays stopped, even across reboots, until you run Start-EtcdMember. The cmdlet refuses to stop members if the others would not have a quorum.</maml:para>
-      <maml:para>The cmdlet transfers the leadership, moves the manifest to /etc/kubernetes/etcd.yaml.stopped, and waits for etcd to exit. If etcd does not exit, the manifest is restored. No process is killed.</maml:para>
-      <maml:para>Get-EtcdMember, Get-EtcdCluster and Compare-EtcdCluster report the member as stopped, and no plan starts it. While it is stopped, the cluster tolerates one failure fewer.</maml:para>
+      <maml:para>A stopped member remains in etcd's member list. It stays stopped, even across reboots, until you run Start-EtcdMember. The cmdlet refuses to stop members if the remaining members would not have a quorum.</maml:para>
+      <maml:para>If the member is the leader, the cmdlet first transfers the leadership to another member. The cmdlet then moves etcd's static pod manifest to /etc/kubernetes/etcd.yaml.stopped and waits for etcd to exit. If etcd does not exit, the cmdlet moves the manifest back. The cmdlet never kills a process.</maml:para>
+      <maml:para>Get-EtcdMember, Get-EtcdCluster and Compare-EtcdCluster report the member as stopped. Applying a plan does not start the member. While the member is stopped, the number of failures that the cluster can tolerate is reduced by one.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberStatus for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
@@ -21118,7 +21134,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -21154,7 +21170,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21251,7 +21267,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -21287,7 +21303,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -21340,7 +21356,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -21351,7 +21367,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -21394,18 +21410,19 @@
       <command:verb>Test</command:verb>
       <command:noun>EtcdClusterHealth</command:noun>
       <maml:description>
-        <maml:para>Checks the health of every endpoint, like etcdctl endpoint health and endpoint status.</maml:para>
+        <maml:para>Checks the health of every etcd endpoint, like the commands 'etcdctl endpoint health' and 'etcdctl endpoint status'.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
       <maml:para>The cmdlet does not need etcdctl. It connects to each endpoint over gRPC with mutual TLS, performs a linearizable read, and gets the alarms and the status. It returns one row for each endpoint, with the reason if the endpoint is unhealthy. As in etcdctl, an alarm on one member makes every endpoint unhealthy.</maml:para>
-      <maml:para>Use Format-Table -View Status to see the columns of etcdctl endpoint status: IDs, Raft term and index, and size.</maml:para>
-      <maml:para>The cmdlet works with every etcd 3 version. etcd 3.6 also reports the quota and the storage version. A server that does not support alarms reports none.</maml:para>
-      <maml:para>By default, the cmdlet uses the healthcheck-client certificate in the staging folder. Use -Client ApiServer for the API server's certificate, or specify certificate files.</maml:para>
-      <maml:para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control plane host, to every member. Neither opens a port on the workstation. The SSH login counts toward -CommandTimeout. With -Wait, a slower login continues during the next attempt.</maml:para>
-      <maml:para>If a member's cluster ID differs from the ID that Get-EtcdMemberIdentity computes from the topology, a warning explains the likely cause: data from an older cluster, or members that were removed. This does not make the endpoint unhealthy. etcd responds only when its cluster has a leader, so a single leftover member of a larger old cluster has a row without IDs.</maml:para>
-      <maml:para>A learner is a non-voting member that is catching up. It is healthy while it follows a leader. The Role column shows its progress.</maml:para>
-      <maml:para>The cmdlet also warns if a server certificate expires within 30 days. CertificateNotAfter has the date.</maml:para>
+      <maml:para>To see the same columns as in 'etcdctl endpoint status', pipe the rows to Format-Table -View Status. That view shows the IDs, the Raft term and index, and the database size.</maml:para>
+      <maml:para>The cmdlet works with every etcd 3 version. etcd 3.6 also reports the database quota and the storage version. If a server does not support alarms, its row shows no alarms.</maml:para>
+      <maml:para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</maml:para>
+      <maml:para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login counts toward -CommandTimeout. If the login exceeds that timeout and you specified -Wait, the login continues during the next health check attempt.</maml:para>
+      <maml:para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an older cluster, or that members were removed after the cluster was created.</maml:para>
+      <maml:para>etcd reports its IDs only while its cluster has a leader. A single member that is left over from an older, larger cluster cannot elect a leader. The row of such a member therefore shows no IDs.</maml:para>
+      <maml:para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader. The Role column shows how far the learner has caught up.</maml:para>
+      <maml:para>The cmdlet also warns if a server certificate expires within 30 days. The CertificateNotAfter property of each row has the expiry date.</maml:para>
       <maml:para>See about_EtcdHa_CheckHealth.</maml:para>
     </maml:description>
     <command:syntax>
@@ -21472,7 +21489,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>From</maml:name>
           <maml:description>
-            <maml:para>The host to connect from, such as a control plane host. Specify [user@]host[:port], a member name, or an object from New-EtcdSshTarget. Omitted SSH settings come from the topology.</maml:para>
+            <maml:para>The host from which to connect to the etcd members, such as a control plane host. Specify [user@]host[:port], a member name, or an object from New-EtcdSshTarget. Any SSH setting that you omit is taken from the topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdSshTarget</command:parameterValue>
           <dev:type>
@@ -21536,7 +21553,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -21572,7 +21589,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21668,7 +21685,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>From</maml:name>
           <maml:description>
-            <maml:para>The host to connect from, such as a control plane host. Specify [user@]host[:port], a member name, or an object from New-EtcdSshTarget. Omitted SSH settings come from the topology.</maml:para>
+            <maml:para>The host from which to connect to the etcd members, such as a control plane host. Specify [user@]host[:port], a member name, or an object from New-EtcdSshTarget. Any SSH setting that you omit is taken from the topology.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">EtcdSshTarget</command:parameterValue>
           <dev:type>
@@ -21732,7 +21749,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -21768,7 +21785,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -21867,7 +21884,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>From</maml:name>
         <maml:description>
-          <maml:para>The host to connect from, such as a control plane host. Specify [user@]host[:port], a member name, or an object from New-EtcdSshTarget. Omitted SSH settings come from the topology.</maml:para>
+          <maml:para>The host from which to connect to the etcd members, such as a control plane host. Specify [user@]host[:port], a member name, or an object from New-EtcdSshTarget. Any SSH setting that you omit is taken from the topology.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdSshTarget</command:parameterValue>
         <dev:type>
@@ -21927,7 +21944,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -21963,7 +21980,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -21992,7 +22009,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -22045,7 +22062,7 @@
         <maml:title>---------- Example 4: Fail a script if the cluster is unhealthy ----------</maml:title>
         <dev:code>if (-not ($topology | Test-EtcdClusterHealth -Quiet)) { exit 1 }</dev:code>
         <dev:remarks>
-          <maml:para>Returns $true if every endpoint is healthy.</maml:para>
+          <maml:para>With -Quiet, the cmdlet returns $true if every endpoint is healthy, and $false otherwise.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -22087,10 +22104,11 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one row for each endpoint in an API server's manifest or in the kubeadm configuration, and one row for each missing member. State is Ok, Missing, NotMember (a removed member, or a member of another cluster), WrongPort or NotHttps. If a running API server uses other endpoints than its manifest, those are also shown.</maml:para>
+      <maml:para>The cmdlet returns one row for each etcd endpoint in an API server's manifest or in the kubeadm configuration. It also returns one row for each member that is missing from those endpoints. The State of a row is Ok, Missing, NotMember, WrongPort or NotHttps. NotMember means that the endpoint refers to a removed member or to a member of another cluster. If a running API server uses endpoints that differ from its manifest, the endpoints in use are also shown.</maml:para>
       <maml:para>The cmdlet changes nothing. Use Update-EtcdExternalConfig to fix the endpoints.</maml:para>
-      <maml:para>The kubeadm configuration is read from the kubeadm-config ConfigMap with kubectl on one of the hosts, or from -KubeadmConfigPath. To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</maml:para>
-      <maml:para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</maml:para>
+      <maml:para>The cmdlet checks the control plane hosts that are listed in the topology. Copy-EtcdClientFiles adds hosts to that list.</maml:para>
+      <maml:para>To get the kubeadm configuration, the cmdlet runs kubectl on one of these hosts and reads the kubeadm-config ConfigMap. To read the configuration from a file instead, use -KubeadmConfigPath.</maml:para>
+      <maml:para>To test whether an API server can reach the members, run Test-EtcdClusterHealth -From HOST -Client ApiServer.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
     </maml:description>
     <command:syntax>
@@ -22147,7 +22165,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -22257,7 +22275,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -22368,7 +22386,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -22421,7 +22439,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -22432,7 +22450,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>An etcd endpoint that a Kubernetes control plane is configured to use, or a member's endpoint that is missing from the control plane's configuration. This type has no Member property, so a cmdlet that receives it from the pipeline works on the whole cluster.</maml:para>
+          <maml:para>One row of a report that compares the etcd endpoints of a Kubernetes control plane with the topology's members. A row describes either an endpoint in the control plane's configuration, or a member that is missing from that configuration. A row has no Member property. If you pipe a row to another cmdlet, that cmdlet therefore works on the whole cluster, not on one member.</maml:para>
         </maml:description>
       </command:returnValue>
       <command:returnValue>
@@ -22458,7 +22476,7 @@
         <maml:title>---------- Example 2: Fail a nightly job if an endpoint is wrong ----------</maml:title>
         <dev:code>if (-not ($topology | Test-EtcdExternalConfig -Quiet)) { exit 1 }</dev:code>
         <dev:remarks>
-          <maml:para>Returns one Boolean for all hosts.</maml:para>
+          <maml:para>With -Quiet, the cmdlet returns a single Boolean, which is $true if the endpoints are correct on all hosts.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -22496,14 +22514,14 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Problems come first, followed by one row per host that counts the passed checks. -Detailed returns every check. An unreachable host gets one row with the reason, and the other hosts are still checked.</maml:para>
-      <maml:para>The severity Error means that the cluster cannot be built or would lose data. Warning means that the cluster can be built, but you should review the finding. Each row includes a remedy. about_EtcdHa_Errors explains the ErrorId of a row.</maml:para>
-      <maml:para>The system checks cover SSH, sudo, the shell, systemd, the member's address, swap, the host name (which is part of the pod name), cgroups, inotify limits, SELinux and AppArmor. The clock is compared with the median of all hosts, corrected for the response time.</maml:para>
-      <maml:para>The software checks cover the kubelet and its version, kubeadm (if needed), the container runtime and its cgroup driver, the etcd image and the sandbox image.</maml:para>
-      <maml:para>The resource checks cover the client, peer and metrics ports, free disk space and inodes, disk write latency, and write access for root. The cmdlet also reports existing data (by member ID and cluster ID), certificates, and files in the manifest folder.</maml:para>
-      <maml:para>Each host tests its connection to the client port and peer port of every other host. If a host has no manifest and nothing listens on such a port, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds.</maml:para>
-      <maml:para>The write tests create and remove directories named .etcdha.*, but never in the manifest folder. Nothing is pulled, installed or configured.</maml:para>
-      <maml:para>The hosts of one cluster are always checked together, even if they exceed -ThrottleLimit.</maml:para>
+      <maml:para>The output lists the problems first. After the problems, one row per host shows how many checks passed. With -Detailed, the cmdlet returns a row for every check. If a host is unreachable, one row explains why, and the other hosts are still checked.</maml:para>
+      <maml:para>The severity Error means that the cluster cannot be built or would lose data. The severity Warning means that the cluster can be built, but you should review the finding. Each problem includes a remedy. To look up the ErrorId of a problem, see about_EtcdHa_Errors.</maml:para>
+      <maml:para>The system checks cover SSH, sudo, the shell, systemd, the member's address, swap, cgroups, inotify limits, SELinux and AppArmor. The host name is checked too, because it becomes part of the etcd pod's name. Each host's clock is compared with the median time of all hosts. This comparison allows for the time that each host takes to respond.</maml:para>
+      <maml:para>The software checks cover the kubelet and its version, the container runtime and its cgroup driver, the etcd image and the sandbox (pause) image. kubeadm is checked if the installation needs it.</maml:para>
+      <maml:para>The resource checks cover etcd's client, peer and metrics ports, free disk space, free inodes and disk write latency. They also test that root has write access. In addition, the cmdlet reports existing etcd data with its member ID and cluster ID, existing certificates, and any files in the static pod manifest folder.</maml:para>
+      <maml:para>Each host tests its connection to the client port and peer port of every other host. On a host without an etcd manifest, nothing may be listening on these ports yet. In that case, the cmdlet starts a temporary listener (systemd-socket-activate) for at most 45 seconds.</maml:para>
+      <maml:para>To test writing, the cmdlet creates and removes temporary directories named .etcdha.*. It never creates them in the manifest folder. The cmdlet does not pull images, install software or change any configuration.</maml:para>
+      <maml:para>All hosts of one cluster are checked at the same time, even if the number of hosts exceeds -ThrottleLimit.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -22524,7 +22542,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generator</maml:name>
           <maml:description>
-            <maml:para>The tool that will generate the manifest. The hosts need kubeadm only if the value is Kubeadm.</maml:para>
+            <maml:para>The tool that will generate the etcd static pod manifest. kubeadm must be installed on the hosts only if you specify Kubeadm.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Native</command:parameterValue>
@@ -22591,7 +22609,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -22627,7 +22645,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22666,7 +22684,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if no check found an error.</maml:para>
+            <maml:para>Returns a single Boolean instead of the individual check results. The value is $true if no check found an error.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -22677,7 +22695,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Generator</maml:name>
           <maml:description>
-            <maml:para>The tool that will generate the manifest. The hosts need kubeadm only if the value is Kubeadm.</maml:para>
+            <maml:para>The tool that will generate the etcd static pod manifest. kubeadm must be installed on the hosts only if you specify Kubeadm.</maml:para>
           </maml:description>
           <command:parameterValueGroup>
             <command:parameterValue required="true" variableLength="false">Native</command:parameterValue>
@@ -22733,7 +22751,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -22769,7 +22787,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -22808,7 +22826,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if no check found an error.</maml:para>
+          <maml:para>Returns a single Boolean instead of the individual check results. The value is $true if no check found an error.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -22820,7 +22838,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Generator</maml:name>
         <maml:description>
-          <maml:para>The tool that will generate the manifest. The hosts need kubeadm only if the value is Kubeadm.</maml:para>
+          <maml:para>The tool that will generate the etcd static pod manifest. kubeadm must be installed on the hosts only if you specify Kubeadm.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">EtcdManifestGenerator</command:parameterValue>
         <dev:type>
@@ -22880,7 +22898,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -22916,7 +22934,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -22945,7 +22963,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -22982,7 +23000,7 @@
         <maml:title>---------- Example 2: Continue only if all hosts pass ----------</maml:title>
         <dev:code>if (-not ($topology | Test-EtcdHost -Quiet)) { exit 1 }</dev:code>
         <dev:remarks>
-          <maml:para>Returns $true if no check found an error. Warnings do not affect the result.</maml:para>
+          <maml:para>With -Quiet, the cmdlet returns $true if no check found an error. Warnings do not affect the result.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -22990,7 +23008,7 @@
         <maml:title>---------- Example 3: Measure the disk latency ----------</maml:title>
         <dev:code>$topology | Test-EtcdHost -Detailed | Where-Object { $_.Check -eq 'DiskLatency' } | ForEach-Object { "$($_.Member): $($_.Value.TotalMilliseconds) ms" }</dev:code>
         <dev:remarks>
-          <maml:para>Shows the 99th percentile of small synchronous writes in the file system of each data directory.</maml:para>
+          <maml:para>Shows the 99th percentile latency of small synchronous writes. The latency is measured on the file system that holds each member's data directory.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -23028,8 +23046,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct mode. Certificates must chain to the host's CA, have the correct names and usages, and be currently valid. Each key must match its certificate.</maml:para>
-      <maml:para>The certificates directory must contain no other files, especially no unexpected CA key. The files on the hosts are also compared with their copies in the staging folder. Private keys stay on the host.</maml:para>
+      <maml:para>The cmdlet returns one row for each file. Each file must exist, be owned by root, and have the correct permissions. Each certificate must chain to the etcd CA certificate on the host, and must be currently valid. It must also have the correct names and key usages. Each private key must match its certificate.</maml:para>
+      <maml:para>The certificates directory must contain only the expected files. In particular, it must not contain the CA's private key unless the host is meant to have that key. The cmdlet also compares the files on the hosts with their copies in the staging folder. It does not download any private key.</maml:para>
       <maml:para>See about_EtcdHa_Install.</maml:para>
     </maml:description>
     <command:syntax>
@@ -23062,7 +23080,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -23098,7 +23116,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23137,7 +23155,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of rows. It is $true if every host was inspected and every file passes.</maml:para>
+            <maml:para>Returns one Boolean instead of a result for each file. The Boolean is $true if every host was inspected and every file passed its checks.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -23160,7 +23178,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -23196,7 +23214,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23235,7 +23253,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of rows. It is $true if every host was inspected and every file passes.</maml:para>
+          <maml:para>Returns one Boolean instead of a result for each file. The Boolean is $true if every host was inspected and every file passed its checks.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -23259,7 +23277,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -23295,7 +23313,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -23324,7 +23342,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -23361,7 +23379,7 @@
         <maml:title>---------- Example 2: Continue only if all files are valid ----------</maml:title>
         <dev:code>if ($topology | Test-EtcdMemberFiles -Quiet) { $topology | Install-EtcdStaticPod }</dev:code>
         <dev:remarks>
-          <maml:para>Returns $true if every file on every host passes.</maml:para>
+          <maml:para>With -Quiet, Test-EtcdMemberFiles returns $true if every file on every host passes. Only then is the static pod installed.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -23403,8 +23421,9 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>Every command that disrupts a member runs this same check. Allow means that the step is safe now. Wait means that a condition that might be temporary blocks it. Deny means that it is not safe. Members that could not be queried do not count toward the quorum. The cmdlet changes nothing.</maml:para>
-      <maml:para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, it evaluates each member separately. -Step Add needs no member.</maml:para>
+      <maml:para>Every cmdlet that stops or restarts a member runs this same check first. Test-EtcdQuorum only runs the check and changes nothing. Members that could not be queried do not count toward the quorum.</maml:para>
+      <maml:para>Use -Step to choose the action to check. The verdict is Allow, Wait or Deny. Allow means that the action is safe now. Wait means that the action is blocked by a problem that might be temporary. Deny means that the action is not safe.</maml:para>
+      <maml:para>With -Member, the cmdlet assumes that all named members are down at the same time. Without -Member, the cmdlet evaluates each member separately. With -Step Add, you do not need to specify -Member.</maml:para>
       <maml:para>See about_EtcdHa_HostMaintenance.</maml:para>
     </maml:description>
     <command:syntax>
@@ -23457,7 +23476,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -23493,7 +23512,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23575,7 +23594,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -23611,7 +23630,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -23686,7 +23705,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -23722,7 +23741,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -23751,7 +23770,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -23780,7 +23799,7 @@
         <maml:title>---------- Example 1: Reboot a host only if it is safe ----------</maml:title>
         <dev:code>if ($topology | Test-EtcdQuorum -Member infra1 -Step Restart -Quiet) { Restart-Computer infra1 }</dev:code>
         <dev:remarks>
-          <maml:para>Returns $true only if the other members keep the quorum.</maml:para>
+          <maml:para>With -Quiet, the cmdlet returns $true only if the other members keep the quorum while infra1 restarts.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -23826,12 +23845,12 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet checks every database page and the SHA-256 checksum at the end of the file. etcdctl snapshot status does not check that checksum.</maml:para>
-      <maml:para>Integrity is Verified if the file is exactly what etcd wrote. NoChecksum means that the database is intact but has no checksum, for example because it was copied from a data directory. Invalid means that the file is damaged; Findings shows where.</maml:para>
-      <maml:para>With -Topology, the cmdlet compares the snapshot with the running members' hash of the same revision. HashCheck is then Match, Mismatch or Compacted. Compacted means that the members have compacted that revision; it does not indicate a problem with the file.</maml:para>
-      <maml:para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that host's etcd binary. It checks the hash and the keys, tests a write, and then stops and removes the temporary etcd.</maml:para>
-      <maml:para>Only root on that host can reach the temporary etcd, and the running member is not affected. /var/lib on the host needs free space of twice the snapshot size plus 1 GiB.</maml:para>
-      <maml:para>Use Format-List to see all details: members, alarms, versions, and the hashes that snapshot status and endpoint hashkv report.</maml:para>
+      <maml:para>The cmdlet checks every database page and the SHA-256 checksum at the end of the snapshot file. The command "etcdctl snapshot status" does not check that checksum.</maml:para>
+      <maml:para>The Integrity property of the output has one of three values. Verified means that the file is exactly what etcd wrote. NoChecksum means that the database is intact but has no checksum, for example because it was copied from a data directory. Invalid means that the file is damaged. The Findings property shows where the damage is.</maml:para>
+      <maml:para>With -Topology, the cmdlet compares the hash of the snapshot's data with the hash that the running members compute for the same revision. The HashCheck property is then Match, Mismatch or Compacted. Compacted means that the members have already compacted that revision. Compacted does not indicate a problem with the file.</maml:para>
+      <maml:para>With -Boot, the cmdlet tests a restore. It starts a temporary etcd from the snapshot on a member's host, with that host's etcd binary. The cmdlet checks the data hash and the keys of the temporary etcd, and tests a write. It then stops and removes the temporary etcd.</maml:para>
+      <maml:para>Only root on that host can reach the temporary etcd, and the running member is not affected. The restore test needs free space in /var/lib on the host: twice the snapshot size plus 1 GiB.</maml:para>
+      <maml:para>Use Format-List to see all details of a snapshot, such as its members, alarms and versions. The details include the hashes that "etcdctl snapshot status" and "etcdctl endpoint hashkv" report.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -23911,7 +23930,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of a result for each snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, no snapshot's hash may differ from the cluster's hash. With -Boot, the temporary etcd must also return the snapshot's data.</maml:para>
+            <maml:para>Makes the cmdlet return one Boolean for all snapshots, instead of one result object per snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, the value is $false if a snapshot's hash differs from the cluster's hash. With -Boot, the value is $true only if the temporary etcd that is started from each snapshot also returns that snapshot's data.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24018,7 +24037,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Quiet</maml:name>
           <maml:description>
-            <maml:para>Returns one Boolean instead of a result for each snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, no snapshot's hash may differ from the cluster's hash. With -Boot, the temporary etcd must also return the snapshot's data.</maml:para>
+            <maml:para>Makes the cmdlet return one Boolean for all snapshots, instead of one result object per snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, the value is $false if a snapshot's hash differs from the cluster's hash. With -Boot, the value is $true only if the temporary etcd that is started from each snapshot also returns that snapshot's data.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -24138,7 +24157,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Returns one Boolean instead of a result for each snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, no snapshot's hash may differ from the cluster's hash. With -Boot, the temporary etcd must also return the snapshot's data.</maml:para>
+          <maml:para>Makes the cmdlet return one Boolean for all snapshots, instead of one result object per snapshot. The value is $true if every snapshot passes the integrity check. With -Topology, the value is $false if a snapshot's hash differs from the cluster's hash. With -Boot, the value is $true only if the temporary etcd that is started from each snapshot also returns that snapshot's data.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -24216,7 +24235,7 @@
         <maml:title>---------- Example 2: Compare snapshots with the running cluster ----------</maml:title>
         <dev:code>Test-EtcdSnapshot ./backups/*.db -Topology ./etcd.yaml</dev:code>
         <dev:remarks>
-          <maml:para>HashCheck is Match if the snapshot matches the data of the cluster.</maml:para>
+          <maml:para>The HashCheck property is Match if the snapshot matches the data of the cluster.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -24224,7 +24243,7 @@
         <maml:title>---------- Example 3: Test that etcd starts from the newest backup ----------</maml:title>
         <dev:code>(Get-EtcdBackup ./backups)[0] | Test-EtcdSnapshot -Topology ./etcd.yaml -Boot | Select-Object -ExpandProperty Boot</dev:code>
         <dev:remarks>
-          <maml:para>HasSameData is true if the temporary etcd returned the same data as the file contains.</maml:para>
+          <maml:para>The HasSameData property is true if the temporary etcd returned the same data as the snapshot file contains.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -24232,7 +24251,7 @@
         <maml:title>---------- Example 4: Fail a script if a snapshot is not valid ----------</maml:title>
         <dev:code>if (-not (Test-EtcdSnapshot ./backups/*.db -Quiet)) { exit 1 }</dev:code>
         <dev:remarks>
-          <maml:para>Returns $true if every file is verified.</maml:para>
+          <maml:para>With -Quiet, the cmdlet returns $true if every file passes the integrity check.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -24270,7 +24289,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet returns one row for each check: the upgrade path, member health, renamed or removed arguments, images, free disk space, known problems of the target version, and how long a rollback is possible.</maml:para>
+      <maml:para>The cmdlet returns one row for each check. It checks the upgrade path, member health, container images and free disk space. It also reports etcd arguments that the target version renames or removes, known problems of the target version, and how long a rollback is possible.</maml:para>
       <maml:para>If a check has the severity Error, Update-EtcdCluster refuses to start. This cmdlet changes nothing.</maml:para>
       <maml:para>See about_EtcdHa_UpgradeRollback.</maml:para>
     </maml:description>
@@ -24292,7 +24311,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version that determines the upgrade's target. The target is the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
+            <maml:para>The Kubernetes version whose etcd version you want to upgrade to. The cmdlet checks an upgrade to the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24338,7 +24357,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -24413,7 +24432,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The Kubernetes version that determines the upgrade's target. The target is the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
+            <maml:para>The Kubernetes version whose etcd version you want to upgrade to. The cmdlet checks an upgrade to the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -24459,7 +24478,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -24534,7 +24553,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The Kubernetes version that determines the upgrade's target. The target is the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
+          <maml:para>The Kubernetes version whose etcd version you want to upgrade to. The cmdlet checks an upgrade to the etcd version and the static pod manifest that kubeadm uses for this Kubernetes version. If you also specify -EtcdVersion, the Kubernetes version determines only the manifest.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -24582,7 +24601,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -24635,7 +24654,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -24661,18 +24680,18 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>---------- Example 1: Show the upgrade path to a new minor version ----------</maml:title>
+        <maml:title>---------- Example 1: Show the upgrade path to a new etcd minor version ----------</maml:title>
         <dev:code>$topology | Test-EtcdUpgrade -EtcdVersion 3.6.11</dev:code>
         <dev:remarks>
-          <maml:para>Lists any patch releases that all members need first.</maml:para>
+          <maml:para>The output lists any etcd patch releases that all members must run before they can be upgraded to 3.6.11.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>---------- Example 2: Check an upgrade to the etcd of a Kubernetes version ----------</maml:title>
+        <maml:title>---------- Example 2: Check an upgrade to the default etcd version of a Kubernetes release ----------</maml:title>
         <dev:code>$topology | Test-EtcdUpgrade -KubernetesVersion v1.36.3 -Quiet</dev:code>
         <dev:remarks>
-          <maml:para>Returns $true if no check found an error.</maml:para>
+          <maml:para>With -Quiet, the cmdlet returns $true if no check found an error.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -24710,8 +24729,8 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cluster stops, and clients can no longer reach it. Manifests, certificates, kubeadm configurations and data are renamed with a UTC time stamp, so you can recover them. To uninstall only some members and protect the quorum, use Uninstall-EtcdMember.</maml:para>
-      <maml:para>The cmdlet also cleans up a partial installation. A second run reports Unchanged. The staging folder is kept; use Remove-EtcdStaging to remove it.</maml:para>
+      <maml:para>The cluster stops, and clients can no longer reach it. The cmdlet does not delete the manifests, certificates, kubeadm configuration files or data directories. It adds a UTC time stamp to their names, so you can recover them. To uninstall only some members while keeping the quorum, use Uninstall-EtcdMember.</maml:para>
+      <maml:para>The cmdlet also works on a cluster that is only partly installed. If the cluster is already uninstalled, the cmdlet reports the status Unchanged. The staging folder is kept; use Remove-EtcdStaging to remove it.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
@@ -24767,7 +24786,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -24888,7 +24907,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -24965,7 +24984,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -24976,7 +24995,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -25027,14 +25046,15 @@
       <command:verb>Uninstall</command:verb>
       <command:noun>EtcdMember</command:noun>
       <maml:description>
-        <maml:para>Uninstalls members from their hosts without deleting their data or changing the member list.</maml:para>
+        <maml:para>Uninstalls members from their hosts without deleting their data or changing etcd's member list.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet moves the manifest out of the manifest folder and waits for etcd to exit. It then adds a UTC time stamp to the names of the kubelet drop-in and configuration, the etcd certificates, kubeadmcfg.yaml and the data directory. Finally, it restarts the kubelet. It also cleans up a partial installation. A second run reports Unchanged.</maml:para>
-      <maml:para>The backup timer that Register-EtcdBackupSchedule installed is removed, but the backups stay on the host. The topology keeps the schedule, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</maml:para>
-      <maml:para>The cmdlet first inspects all hosts and transfers the leadership if necessary. Without -AllowQuorumLoss, it refuses to continue if the cluster would lose its quorum or too few other members can be queried. The cluster size does not change. To remove a member from the cluster, use Remove-EtcdMember.</maml:para>
-      <maml:para>To reinstall a member, first rename its data directory back, and then run Install-EtcdCluster. An existing member cannot start with an empty data directory ("has already been bootstrapped" in the etcd log).</maml:para>
+      <maml:para>The cmdlet moves the etcd manifest out of the static pod folder and waits for etcd to exit. It then renames the member's files by adding a UTC time stamp. These files are the kubelet's drop-in and configuration file, the etcd certificates, kubeadmcfg.yaml and the data directory. Finally, the cmdlet restarts the kubelet. You can also use the cmdlet on a partly installed member. If the member is already uninstalled, the cmdlet reports Unchanged.</maml:para>
+      <maml:para>If Register-EtcdBackupSchedule installed a backup timer, the cmdlet removes the timer. The backups stay on the host. The backup schedule stays in the topology, so Install-EtcdCluster and Restore-EtcdCluster install the timer again.</maml:para>
+      <maml:para>Before it stops a member, the cmdlet inspects all hosts. If the member is the leader, the cmdlet transfers the leadership to another member. The cmdlet refuses to continue if the cluster would lose its quorum, or if too few members respond to confirm the quorum. Use -AllowQuorumLoss to continue anyway.</maml:para>
+      <maml:para>An uninstalled member stays in etcd's member list, so the cluster size does not change. To remove a member from the cluster, use Remove-EtcdMember.</maml:para>
+      <maml:para>To reinstall a member, first give its data directory its original name, and then run Install-EtcdCluster. With an empty data directory, the member cannot start, and etcd logs "has already been bootstrapped".</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdMemberRemoval for each member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
     </maml:description>
     <command:syntax>
@@ -25090,7 +25110,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -25126,7 +25146,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -25223,7 +25243,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -25259,7 +25279,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -25312,7 +25332,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -25323,7 +25343,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -25332,7 +25352,7 @@
         <maml:title>---------- Example 1: Uninstall one member ----------</maml:title>
         <dev:code>$topology | Uninstall-EtcdMember -Member infra2</dev:code>
         <dev:remarks>
-          <maml:para>Shows the effect on the quorum and prompts for confirmation. The result has the new paths of the renamed files.</maml:para>
+          <maml:para>Shows the effect on the quorum and prompts for confirmation. The output includes the new paths of the renamed files.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -25374,12 +25394,12 @@
       <command:verb>Unlock</command:verb>
       <command:noun>EtcdHost</command:noun>
       <maml:description>
-        <maml:para>Breaks the lock on hosts so that another command can change them before the lock expires.</maml:para>
+        <maml:para>Forcibly releases the lock that an EtcdHa command holds on a host, so that another command can change the host.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>You rarely need this cmdlet. If a workstation or connection is lost, the lock expires after 40 seconds. Use this cmdlet if the command that holds the lock is still connected but hangs. That command stops before its next change.</maml:para>
-      <maml:para>A script that is still running on the host gets ten seconds to finish. If it does not finish, the host is not unlocked, because two commands would then change the host at the same time.</maml:para>
+      <maml:para>You rarely need this cmdlet. If the command that holds the lock loses its workstation or its SSH connection, the lock expires by itself after 40 seconds. Use this cmdlet if the command is still connected but hangs. If the hung command resumes after you break its lock, it stops before making any further change.</maml:para>
+      <maml:para>If the hung command is still running a script on the host, this cmdlet waits up to ten seconds for the script to finish. If the script does not finish, the host stays locked. This prevents two commands from changing the host at the same time.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -25411,7 +25431,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -25447,7 +25467,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -25520,7 +25540,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -25556,7 +25576,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -25609,7 +25629,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -25629,7 +25649,7 @@
         <maml:title>---------- Example 1: Break the lock of one host ----------</maml:title>
         <dev:code>$topology | Unlock-EtcdHost -Member infra1</dev:code>
         <dev:remarks>
-          <maml:para>Prompts for confirmation, breaks the lock, and returns the journal entry of the command that held it.</maml:para>
+          <maml:para>Prompts for confirmation, and breaks the lock on the host of infra1. Returns the journal entry of the command that held the lock.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -25667,7 +25687,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The snapshot is written next to the encrypted file, without the .cms suffix. The cmdlet verifies the snapshot and discards it if it was modified or truncated.</maml:para>
+      <maml:para>The decrypted snapshot is written to the folder of the encrypted file. It gets the same file name, without the .cms suffix. The cmdlet verifies the decrypted snapshot, and discards it if the content was modified or truncated.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
     <command:syntax>
@@ -25860,7 +25880,7 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The timer and its script are removed from all hosts, and the schedule is removed from the topology. The backups stay on the hosts, in /var/lib/etcdha/backups.</maml:para>
+      <maml:para>The cmdlet removes the systemd backup timer and the backup script from all hosts. It also removes the backup schedule from the topology. The existing backups stay on the hosts, in /var/lib/etcdha/backups.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdBackupSchedule. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_Backup.</maml:para>
     </maml:description>
@@ -25894,7 +25914,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -25991,7 +26011,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -26068,7 +26088,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -26079,7 +26099,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26088,7 +26108,7 @@
         <maml:title>---------- Example 1: Disable scheduled backups ----------</maml:title>
         <dev:code>$topology | Unregister-EtcdBackupSchedule</dev:code>
         <dev:remarks>
-          <maml:para>The state of the schedule is then Missing.</maml:para>
+          <maml:para>Afterwards, Get-EtcdBackupSchedule reports the state Missing.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -26126,12 +26146,12 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet creates new keys and certificates in the staging folder and copies them to the host together. etcd reloads them for each new connection.</maml:para>
-      <maml:para>After each member, the cmdlet verifies that the member presents the new certificate and accepts the new client certificate, and that all previously healthy members are still healthy. If a member fails, the remaining members are not changed.</maml:para>
-      <maml:para>Renewal also works if all certificates have expired or files are missing. To resume an interrupted run, run the command again.</maml:para>
-      <maml:para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging folder. It also refuses a host if the peer certificate would not include an address that the host uses to reach the other members.</maml:para>
-      <maml:para>With an external CA (New-EtcdCertificateRequest), the first run creates new keys and requests and does not change the hosts. Have the requests signed, import the certificates with Import-EtcdCertificate, and run the command again to copy them to the hosts.</maml:para>
-      <maml:para>After the members are renewed, the cmdlet copies the API servers' client certificate to the topology's control plane hosts. It then tests that certificate by querying every member from each of those hosts. An unreachable control plane host causes an error, but the other hosts are still renewed. If the topology lists no control plane hosts, a warning says that their certificate was not checked.</maml:para>
+      <maml:para>For each member, the cmdlet creates new keys and certificates in the staging folder. It then copies the keys and certificates to the member's host together. etcd needs no restart, because it reloads these files for each new connection.</maml:para>
+      <maml:para>After renewing a member, the cmdlet verifies that the member presents its new certificate and accepts the new client certificate. The cmdlet also verifies that all previously healthy members are still healthy. If the renewal fails for one member, the remaining members are not changed.</maml:para>
+      <maml:para>Renewal also works if all certificates have expired or certificate files are missing. To resume an interrupted renewal, run the command again.</maml:para>
+      <maml:para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging folder. It also checks the source addresses from which each host connects to the other members. It refuses a host if one of these addresses would be missing from the host's new peer certificate.</maml:para>
+      <maml:para>If an external CA signs your certificates (see New-EtcdCertificateRequest), run the cmdlet twice. The first run creates new keys and certificate signing requests, and does not change the hosts. Have the requests signed, and import the certificates with Import-EtcdCertificate. The second run copies the certificates to the hosts.</maml:para>
+      <maml:para>After renewing the members' certificates, the cmdlet copies the API servers' client certificate to the topology's control plane hosts. It then tests that certificate by querying every member from each of those hosts. If a control plane host is unreachable, the cmdlet reports an error but still updates the other hosts. If the topology lists no control plane hosts, the cmdlet warns that it did not check the API servers' client certificate.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdCertificateRenewal or EtcdCertificateRequest for each certificate, and an EtcdEndpointHealth for each query from a control plane host. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_RenewExpiredCertificates.</maml:para>
     </maml:description>
@@ -26153,7 +26173,7 @@
         <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Name</maml:name>
           <maml:description>
-            <maml:para>The certificates to renew, by their kubeadm names. The default is all four.</maml:para>
+            <maml:para>The names of the certificates to renew. By default, the server, peer, healthcheck client and API server client certificates are all renewed.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -26232,7 +26252,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -26268,7 +26288,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+            <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -26329,7 +26349,7 @@
       <command:parameter required="false" variableLength="true" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Name</maml:name>
         <maml:description>
-          <maml:para>The certificates to renew, by their kubeadm names. The default is all four.</maml:para>
+          <maml:para>The names of the certificates to renew. By default, the server, peer, healthcheck client and API server client certificates are all renewed.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -26401,7 +26421,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -26437,7 +26457,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="True (ByPropertyName)" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The names of the members to process. Wildcards are allowed. The default is all members, but cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in a per-member result of another cmdlet, that member is selected.</maml:para>
+          <maml:para>The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop, uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet processes the member that this property names.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -26490,7 +26510,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -26501,7 +26521,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -26510,7 +26530,7 @@
         <maml:title>---------- Example 1: Renew all certificates ----------</maml:title>
         <dev:code>$topology | Update-EtcdCertificate</dev:code>
         <dev:remarks>
-          <maml:para>Renews all four certificates of every member.</maml:para>
+          <maml:para>Renews the server, peer, healthcheck-client and apiserver-etcd-client certificates of every member.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -26526,7 +26546,7 @@
         <maml:title>---------- Example 3: Add a subject alternative name (SAN) ----------</maml:title>
         <dev:code>$topology | Update-EtcdCertificate -AddSan etcd.example.com</dev:code>
         <dev:remarks>
-          <maml:para>Clients can use the name immediately.</maml:para>
+          <maml:para>Clients can connect with the name etcd.example.com as soon as the cmdlet finishes.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -26572,18 +26592,18 @@
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>A rotation has three phases. Each phase starts only after test connections with a client certificate from each CA give the expected result on every member.</maml:para>
-      <maml:para>TrustBoth creates a new CA and makes every member trust both CAs. The members restart one at a time, the leader last.</maml:para>
-      <maml:para>Reissue reissues all member certificates from the new CA, without a restart.</maml:para>
-      <maml:para>RemoveOldCa makes every member trust only the new CA, with another restart, and deletes the key of the old CA.</maml:para>
-      <maml:para>A rotation starts only if the cluster is healthy. The cmdlet first saves a verified snapshot in the staging folder. The snapshot contains every secret of the cluster. At the end, the cmdlet verifies that all members have the same data.</maml:para>
-      <maml:para>Progress is recorded in the staging folder. To resume an interrupted or failed rotation, run the same command on any workstation that has the folder. Until the last phase has finished, -Undo rolls back to the old CA.</maml:para>
-      <maml:para>If the old CA's key is only on a host and not in the staging folder, the key stays on that host as ca.key.etcdha-old until the rotation ends. Once Reissue has started, -Undo needs that key: copy it into the staging folder as pki/etcd/old-ca.key.</maml:para>
-      <maml:para>If the CA has already expired, the members reject all clients and soon reject each other. The cmdlet then makes all changes in one step. It restarts all members together, and then the API servers.</maml:para>
-      <maml:para>The API servers on the topology's control plane hosts get new files in each phase. An API server reads the CA only at startup, so the second phase first restarts them, one at a time. The cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml and waits until the new process answers /readyz.</maml:para>
-      <maml:para>If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation says so. If an API server is not a static pod, the rotation stops so that you can restart it yourself. An API server trusts the old CA until its first restart after the third phase (Update-EtcdExternalConfig -Restart).</maml:para>
-      <maml:para>Other clients must trust the new CA before the second phase, and must have a certificate from it before the third phase. Use -Phase TrustBoth to get the new CA first.</maml:para>
-      <maml:para>The cmdlet lists the clients that are connected to etcd by their address. An API server that runs on a member's host is listed by that host. Reissue and RemoveOldCa are refused until every client is named with -KnownClient or listed in the topology. Once RemoveOldCa has started, -Undo is refused in the same way. If the topology lists no control plane hosts, a warning says so.</maml:para>
+      <maml:para>A rotation has three phases: TrustBoth, Reissue and RemoveOldCa. Before each phase, the cmdlet makes test connections to every member, with a client certificate from each CA. The phase starts only if every member accepts or rejects these certificates as expected.</maml:para>
+      <maml:para>The TrustBoth phase creates a new CA and makes every member trust both the old and the new CA. The members restart one at a time, the leader last.</maml:para>
+      <maml:para>The Reissue phase replaces all member certificates with certificates from the new CA. The members do not restart.</maml:para>
+      <maml:para>The RemoveOldCa phase makes every member trust only the new CA, and deletes the private key of the old CA. The members restart again.</maml:para>
+      <maml:para>A rotation starts only if the cluster is healthy. The cmdlet first saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster. At the end of the rotation, the cmdlet verifies that all members have the same data.</maml:para>
+      <maml:para>The rotation's progress is recorded in the staging folder. To resume an interrupted or failed rotation, run the same command on any workstation that has the folder. Until the last phase has finished, you can roll back to the old CA with -Undo.</maml:para>
+      <maml:para>The old CA's private key may be only on a host, and not in the staging folder. In that case, the key stays on that host as ca.key.etcdha-old until the rotation ends. To use -Undo after the Reissue phase has started, first copy that key into the staging folder as pki/etcd/old-ca.key.</maml:para>
+      <maml:para>If the old CA has already expired, the members reject all clients and soon reject each other. In that case, the cmdlet makes the changes of all three phases at once. It restarts all members together, and then restarts the API servers.</maml:para>
+      <maml:para>In each phase, the API servers on the topology's control plane hosts get updated certificate files. An API server reads the CA certificate only at startup. The Reissue phase therefore begins by restarting the API servers, one at a time. To restart an API server, the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in kube-apiserver.yaml. The cmdlet then waits until the new process answers /readyz.</maml:para>
+      <maml:para>If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation prompt says so. If an API server is not a static pod, the rotation stops so that you can restart that API server yourself. After the RemoveOldCa phase, an API server still trusts the old CA until its next restart. To restart the API servers, run Update-EtcdExternalConfig -Restart.</maml:para>
+      <maml:para>You must update any etcd clients other than these API servers yourself. Such clients must trust the new CA before the Reissue phase. They must have a certificate from the new CA before the RemoveOldCa phase. To get the new CA certificate for these clients, first run the cmdlet with -Phase TrustBoth.</maml:para>
+      <maml:para>The cmdlet lists the IP addresses of the clients that are connected to etcd. An API server that runs on a member's host appears in the list as that host. The Reissue and RemoveOldCa phases run only if every connected client is specified with -KnownClient or is listed in the topology. After the RemoveOldCa phase has started, the same requirement applies to -Undo. The cmdlet warns you if the topology lists no control plane hosts.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdCaRotationResult for each phase and member. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_RotateCa.</maml:para>
     </maml:description>
@@ -26642,7 +26662,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>SkipSnapshot</maml:name>
           <maml:description>
-            <maml:para>Skips the safety snapshot before the rotation.</maml:para>
+            <maml:para>Skips the etcd snapshot that the cmdlet normally saves as a precaution before it rotates the CA.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26700,7 +26720,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -26785,7 +26805,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Undo</maml:name>
           <maml:description>
-            <maml:para>Rolls back an unfinished rotation to the old CA.</maml:para>
+            <maml:para>Rolls back an unfinished CA rotation, so that the cluster uses the old CA again.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -26832,7 +26852,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -26917,7 +26937,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Undo</maml:name>
         <maml:description>
-          <maml:para>Rolls back an unfinished rotation to the old CA.</maml:para>
+          <maml:para>Rolls back an unfinished CA rotation, so that the cluster uses the old CA again.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -26953,7 +26973,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>SkipSnapshot</maml:name>
         <maml:description>
-          <maml:para>Skips the safety snapshot before the rotation.</maml:para>
+          <maml:para>Skips the etcd snapshot that the cmdlet normally saves as a precaution before it rotates the CA.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27013,7 +27033,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -27090,7 +27110,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -27101,7 +27121,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27118,7 +27138,7 @@
         <maml:title>---------- Example 2: Rotate the CA one phase at a time ----------</maml:title>
         <dev:code>$topology | Update-EtcdCertificateAuthority -Phase TrustBoth</dev:code>
         <dev:remarks>
-          <maml:para>Then give other clients the staging folder's pki/etcd/ca.crt, and run the command again without -Phase.</maml:para>
+          <maml:para>Runs only the first phase. Afterwards, copy pki/etcd/ca.crt from the staging folder to the etcd clients that you update yourself. Then run the command again without -Phase.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -27126,7 +27146,7 @@
         <maml:title>---------- Example 3: Roll back an unfinished rotation ----------</maml:title>
         <dev:code>$topology | Update-EtcdCertificateAuthority -Undo</dev:code>
         <dev:remarks>
-          <maml:para>The old CA signs again, and the new one is no longer trusted.</maml:para>
+          <maml:para>Afterwards, the members use certificates from the old CA again, and no longer trust the new CA.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -27160,19 +27180,19 @@
       <command:verb>Update</command:verb>
       <command:noun>EtcdCluster</command:noun>
       <maml:description>
-        <maml:para>Upgrades or downgrades etcd one member at a time, or rolls back an unfinished upgrade (rollback with -Undo).</maml:para>
+        <maml:para>Upgrades or downgrades etcd one member at a time, or performs a rollback of an unfinished upgrade (-Undo).</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet first runs the checks of Test-EtcdUpgrade and changes nothing if a check fails. It then pulls the images on every host and saves a verified snapshot in the staging folder. The snapshot contains every secret of the cluster.</maml:para>
-      <maml:para>The cluster stays available during the upgrade. Each member restarts after the cluster has been healthy for 5 seconds. The leader is last and transfers its leadership first.</maml:para>
-      <maml:para>If a member does not start with the new version, its old manifest is restored and the upgrade stops. Its data is never replaced with older data, and the remaining members are not changed. Run the same command to resume, or Update-EtcdCluster -Undo to roll back.</maml:para>
-      <maml:para>etcd upgrades one minor version at a time, and some upgrades require a minimum patch release. The cmdlet installs each intermediate version on all members before it continues. It also updates arguments that the new version has renamed.</maml:para>
-      <maml:para>Nothing else on the hosts changes. If the hosts differ from the topology in other ways, the upgrade is refused.</maml:para>
-      <maml:para>For an upgrade from 3.5 to 3.6, each member's data is checked for leftover v2 data while the member is stopped, because etcd 3.6 does not start with such data. For an upgrade from 3.4 to 3.5, etcd user authentication must be disabled.</maml:para>
-      <maml:para>With -Downgrade, you can go from etcd 3.6 or later to the previous minor version. After the snapshot, etcd converts its data, and the members are then downgraded one at a time. Until the last member is downgraded, you can roll back with -Undo.</maml:para>
+      <maml:para>The cmdlet first runs the checks of Test-EtcdUpgrade and changes nothing if a check fails. It then pulls the required container images on every host and saves a verified etcd snapshot in the staging folder. The snapshot contains every secret of the cluster.</maml:para>
+      <maml:para>The cluster stays available during the upgrade. Before it restarts a member, the cmdlet waits until the cluster has been healthy for 5 seconds. The leader is restarted last, after it has transferred the leadership to another member.</maml:para>
+      <maml:para>If a member does not start with the new version, the cmdlet restores that member's old manifest and stops the upgrade. The member's data is never replaced with older data, and the remaining members are not changed. To resume, run the same command again. To roll back, run Update-EtcdCluster -Undo.</maml:para>
+      <maml:para>etcd can be upgraded by only one minor version at a time, and some upgrades must start from a minimum patch release. If intermediate etcd versions are needed, the cmdlet installs each one on all members before it installs the next. The cmdlet also renames etcd flags that have a different name in the new version.</maml:para>
+      <maml:para>The cmdlet changes no other settings on the hosts. It refuses the upgrade if the hosts differ from the topology in settings that are unrelated to the upgrade.</maml:para>
+      <maml:para>etcd 3.6 does not start if its data directory has leftover data from the v2 API. During an upgrade from 3.5 to 3.6, the cmdlet therefore checks each member for v2 data while that member is stopped. For an upgrade from 3.4 to 3.5, etcd user authentication must be disabled.</maml:para>
+      <maml:para>With -Downgrade, you can go from etcd 3.6 or later to the previous etcd minor version. The cmdlet saves a snapshot, has etcd convert its data to the older format, and then downgrades the members one at a time. Until the last member is downgraded, you can roll back with -Undo.</maml:para>
       <maml:para>With -HoldLast, one member keeps the old version, so that you can still roll back with -Undo.</maml:para>
-      <maml:para>The topology file and the staging folder are updated, and the result contains the new topology.</maml:para>
+      <maml:para>The cmdlet records the new version in the topology file and in the staging folder. The Topology property of the returned object contains the updated topology.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdRun for each etcd version that was installed. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_UpgradeRollback.</maml:para>
     </maml:description>
@@ -27194,7 +27214,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
+            <maml:para>The target Kubernetes version. The members get the etcd version and the static pod manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, the members get the etcd version from -EtcdVersion, and -KubernetesVersion determines only the format of the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27217,7 +27237,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HoldLast</maml:name>
           <maml:description>
-            <maml:para>Keeps the last member on its current etcd version until you run the command again, so that a rollback stays possible.</maml:para>
+            <maml:para>Upgrades or downgrades all members except one, so that you can still roll back with -Undo. To finish, run the command again without -HoldLast.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27252,7 +27272,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
+            <maml:para>Restarts a member even if the cluster loses its quorum during the restart. A single-member cluster loses its quorum during every restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27292,7 +27312,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -27389,7 +27409,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>KubernetesVersion</maml:name>
           <maml:description>
-            <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
+            <maml:para>The target Kubernetes version. The members get the etcd version and the static pod manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, the members get the etcd version from -EtcdVersion, and -KubernetesVersion determines only the format of the manifest.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
           <dev:type>
@@ -27412,7 +27432,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>HoldLast</maml:name>
           <maml:description>
-            <maml:para>Keeps the last member on its current etcd version until you run the command again, so that a rollback stays possible.</maml:para>
+            <maml:para>Upgrades or downgrades all members except one, so that you can still roll back with -Undo. To finish, run the command again without -HoldLast.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27447,7 +27467,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
+            <maml:para>Restarts a member even if the cluster loses its quorum during the restart. A single-member cluster loses its quorum during every restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27487,7 +27507,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -27572,7 +27592,7 @@
         <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Undo</maml:name>
           <maml:description>
-            <maml:para>Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for example after -HoldLast or a failure. To detect an unfinished downgrade, -Undo needs either etcd's downgrade status or the record in the staging folder. If both are gone, use -EtcdVersion with the previous etcd version instead of -Undo.</maml:para>
+            <maml:para>Rolls back an unfinished upgrade or downgrade. A rollback is possible while at least one member still runs the original etcd version, for example after you used -HoldLast or after a failure. The cmdlet recognizes an unfinished downgrade only if etcd still reports the downgrade or the staging folder still records it. If the cmdlet does not recognize the downgrade, omit -Undo and pass the original etcd version to -EtcdVersion.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27607,7 +27627,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>AllowQuorumLoss</maml:name>
           <maml:description>
-            <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
+            <maml:para>Restarts a member even if the cluster loses its quorum during the restart. A single-member cluster loses its quorum during every restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
           </maml:description>
           <dev:type>
             <maml:name>SwitchParameter</maml:name>
@@ -27647,7 +27667,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -27744,7 +27764,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>KubernetesVersion</maml:name>
         <maml:description>
-          <maml:para>The target Kubernetes version. The members get the etcd version and the manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, this parameter selects only the manifest.</maml:para>
+          <maml:para>The target Kubernetes version. The members get the etcd version and the static pod manifest that kubeadm uses for that Kubernetes version. If you also specify -EtcdVersion, the members get the etcd version from -EtcdVersion, and -KubernetesVersion determines only the format of the manifest.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">String</command:parameterValue>
         <dev:type>
@@ -27756,7 +27776,7 @@
       <command:parameter required="true" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Undo</maml:name>
         <maml:description>
-          <maml:para>Rolls back an unfinished upgrade or downgrade. This is possible while at least one member still runs the previous etcd version, for example after -HoldLast or a failure. To detect an unfinished downgrade, -Undo needs either etcd's downgrade status or the record in the staging folder. If both are gone, use -EtcdVersion with the previous etcd version instead of -Undo.</maml:para>
+          <maml:para>Rolls back an unfinished upgrade or downgrade. A rollback is possible while at least one member still runs the original etcd version, for example after you used -HoldLast or after a failure. The cmdlet recognizes an unfinished downgrade only if etcd still reports the downgrade or the staging folder still records it. If the cmdlet does not recognize the downgrade, omit -Undo and pass the original etcd version to -EtcdVersion.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27780,7 +27800,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>HoldLast</maml:name>
         <maml:description>
-          <maml:para>Keeps the last member on its current etcd version until you run the command again, so that a rollback stays possible.</maml:para>
+          <maml:para>Upgrades or downgrades all members except one, so that you can still roll back with -Undo. To finish, run the command again without -HoldLast.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27816,7 +27836,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>AllowQuorumLoss</maml:name>
         <maml:description>
-          <maml:para>Restarts a member even if the cluster loses its quorum during the restart, as a single-member cluster always does. Before it accepts the loss of quorum, the cmdlet still waits for temporary health problems to clear.</maml:para>
+          <maml:para>Restarts a member even if the cluster loses its quorum during the restart. A single-member cluster loses its quorum during every restart. Even with this switch, the cmdlet first waits for temporary health problems to clear.</maml:para>
         </maml:description>
         <command:parameterValue required="false" variableLength="false">SwitchParameter</command:parameterValue>
         <dev:type>
@@ -27852,7 +27872,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -27929,7 +27949,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -27940,7 +27960,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -27949,7 +27969,7 @@
         <maml:title>---------- Example 1: Upgrade to a new patch release ----------</maml:title>
         <dev:code>$topology = ($topology | Update-EtcdCluster -EtcdVersion 3.5.30).Topology</dev:code>
         <dev:remarks>
-          <maml:para>Prompts once and finishes when all members run the new version. Keep the returned topology, because later commands need the new version.</maml:para>
+          <maml:para>Asks for confirmation once and finishes when all members run the new version. Keep the returned topology, because later commands need a topology that has the new version.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -27981,7 +28001,7 @@
         <maml:title>---------- Example 5: Preview the upgrade for a new Kubernetes version ----------</maml:title>
         <dev:code>$topology | Update-EtcdCluster -KubernetesVersion v1.36.3 -WhatIf</dev:code>
         <dev:remarks>
-          <maml:para>Shows the upgrade path to the etcd version and manifest that kubeadm uses for that Kubernetes version. Nothing is changed.</maml:para>
+          <maml:para>Shows the planned upgrade and changes nothing. The target is the etcd version and the manifest that kubeadm uses for Kubernetes v1.36.3.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
@@ -28015,16 +28035,16 @@
       <command:verb>Update</command:verb>
       <command:noun>EtcdExternalConfig</command:noun>
       <maml:description>
-        <maml:para>Updates the etcd endpoints of the API servers after a member was added, removed or moved.</maml:para>
+        <maml:para>Updates the etcd endpoints of the API servers after an etcd member was added, removed or moved.</maml:para>
       </maml:description>
     </command:details>
     <maml:description>
-      <maml:para>The cmdlet updates one host at a time, starting with API servers that are not ready. It first queries every member from the host with the API server's client certificate. If all members respond, it replaces missing or invalid client files and sets --etcd-servers in /etc/kubernetes/manifests/kube-apiserver.yaml. Nothing else in the manifest changes. The old manifest is saved in /etc/kubernetes.</maml:para>
-      <maml:para>The kubelet restarts the API server, which must answer /readyz before the next host is updated. If it does not, the old manifest is restored and the remaining hosts are not changed.</maml:para>
-      <maml:para>The cmdlet does not restart the last ready API server while the others are down. If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation prompt says so. With -Restart, an API server is restarted even if its endpoints do not change; the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in its manifest.</maml:para>
-      <maml:para>Finally, the cmdlet updates the kubeadm-config ConfigMap with kubectl on one of the hosts. If that is not possible, a warning shows what to change in the ConfigMap.</maml:para>
-      <maml:para>An API server that uses none of the members is refused without -AllowOtherCluster, because it belongs to another etcd cluster and therefore to another Kubernetes cluster.</maml:para>
-      <maml:para>The hosts are the topology's control plane hosts, which Copy-EtcdClientFiles records.</maml:para>
+      <maml:para>The cmdlet works on the control plane hosts that the topology lists. Copy-EtcdClientFiles adds hosts to that list. The hosts are updated one at a time, starting with the hosts whose API server is not ready.</maml:para>
+      <maml:para>From each host, the cmdlet first queries every etcd member with the API server's client certificate. If all members respond, the cmdlet replaces any of the API server's etcd certificate and key files that are missing or invalid. It then sets --etcd-servers in /etc/kubernetes/manifests/kube-apiserver.yaml. Nothing else in the manifest changes. A copy of the old manifest is saved in /etc/kubernetes.</maml:para>
+      <maml:para>The kubelet then restarts the API server. The cmdlet waits until the API server answers /readyz before it updates the next host. If the API server does not become ready, the old manifest is restored and the remaining hosts are not changed.</maml:para>
+      <maml:para>The cmdlet does not restart the last ready API server while the other API servers are down. If there is only one API server, its restart is an outage of the Kubernetes API, and the confirmation prompt says so. With -Restart, an API server is restarted even if its etcd endpoints do not change. To cause that restart, the cmdlet sets the annotation kubectl.kubernetes.io/restartedAt in the API server's manifest.</maml:para>
+      <maml:para>Finally, the cmdlet updates the kubeadm-config ConfigMap by running kubectl on one of the control plane hosts. If the ConfigMap cannot be updated, a warning shows what you must change in it.</maml:para>
+      <maml:para>An API server that uses none of this cluster's etcd members belongs to another Kubernetes cluster. The cmdlet changes such an API server only if you specify -AllowOtherCluster.</maml:para>
       <maml:para>The cmdlet returns one EtcdOperation object. Its Details property contains an EtcdExternalConfigUpdate for each host and for the ConfigMap. If the operation fails, the cmdlet reports a terminating error. See about_EtcdHa_Operations.</maml:para>
       <maml:para>See about_EtcdHa_AddRemoveMember.</maml:para>
     </maml:description>
@@ -28046,7 +28066,7 @@
         <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
           <maml:name>Member</maml:name>
           <maml:description>
-            <maml:para>The member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any of them works. A control plane host that also runs an etcd member keeps that member's certificate.</maml:para>
+            <maml:para>The etcd member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any of them works. If a control plane host also runs an etcd member, the host keeps the certificate of its own member.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
           <dev:type>
@@ -28104,7 +28124,7 @@
         <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
           <maml:name>Credential</maml:name>
           <maml:description>
-            <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+            <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
           </maml:description>
           <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
           <dev:type>
@@ -28189,7 +28209,7 @@
       <command:parameter required="false" variableLength="true" globbing="true" pipelineInput="False" position="named" aliases="none">
         <maml:name>Member</maml:name>
         <maml:description>
-          <maml:para>The member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any of them works. A control plane host that also runs an etcd member keeps that member's certificate.</maml:para>
+          <maml:para>The etcd member whose apiserver-etcd-client certificate is copied to the control plane hosts. Each member has such a certificate, and any of them works. If a control plane host also runs an etcd member, the host keeps the certificate of its own member.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="true">String[]</command:parameterValue>
         <dev:type>
@@ -28249,7 +28269,7 @@
       <command:parameter required="false" variableLength="false" globbing="false" pipelineInput="False" position="named" aliases="none">
         <maml:name>Credential</maml:name>
         <maml:description>
-          <maml:para>The SSH user name and password for all hosts whose SSH target has no password. The password is tried once per host, after the keys, and is also used for sudo. It is not sent to jump hosts.</maml:para>
+          <maml:para>The SSH user name and password. They apply to every host that has no password in its own SSH settings. The cmdlet tries the SSH keys first, and then tries the password once per host. The password is also used for sudo. It is not sent to jump hosts.</maml:para>
         </maml:description>
         <command:parameterValue required="true" variableLength="false">PSCredential</command:parameterValue>
         <dev:type>
@@ -28326,7 +28346,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology, and all later steps take it as input.</maml:para>
+          <maml:para>The desired state of an etcd cluster: its members and their shared settings. New-EtcdTopology and Import-EtcdTopology create and validate a topology. The cmdlets that install or operate the cluster take the topology as input.</maml:para>
         </maml:description>
       </command:inputType>
     </command:inputTypes>
@@ -28337,7 +28357,7 @@
           <maml:uri />
         </dev:type>
         <maml:description>
-          <maml:para>The result of a command that changes a cluster: the overall outcome, the outcome of each phase, and the details reported. Contains no secrets. After a failure, it is available in Operation.</maml:para>
+          <maml:para>The object that a cmdlet returns after it has changed a cluster. The object contains the overall outcome, the outcome of each part of the cmdlet's plan, and details that are specific to the cmdlet. It contains no secrets. If the cmdlet fails, this object is available in the exception's Operation property.</maml:para>
         </maml:description>
       </command:returnValue>
     </command:returnValues>
@@ -28346,7 +28366,7 @@
         <maml:title>---------- Example 1: Update the API servers after you add a member ----------</maml:title>
         <dev:code>$topology = ($topology | Add-EtcdMember infra3=10.0.0.9).Topology; $topology | Update-EtcdExternalConfig</dev:code>
         <dev:remarks>
-          <maml:para>Updates each API server, and then kubeadm's configuration.</maml:para>
+          <maml:para>Updates each API server, and then updates the kubeadm-config ConfigMap.</maml:para>
           <maml:para></maml:para>
         </dev:remarks>
       </command:example>
