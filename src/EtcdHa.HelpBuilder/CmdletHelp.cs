@@ -83,7 +83,8 @@ internal sealed class CmdletHelp
 
     public IReadOnlyList<TypeText> Outputs => [.. _cmdlet.OutputType.Select(output => Describe(output.Type)).DistinctBy(t => t.Name)];
 
-    // Positional parameters come first, then mandatory parameters, then the rest in source order.
+    // Sorts a cmdlet's parameters for its help. Positional parameters come first, then mandatory parameters. The remaining parameters
+    // follow in the order in which they are declared.
     private Parameter[] Sorted(IEnumerable<CommandParameterInfo> parameters) =>
     [
         .. parameters.Where(p => !Cmdlet.CommonParameters.Contains(p.Name))

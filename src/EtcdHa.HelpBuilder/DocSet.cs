@@ -6,8 +6,8 @@ internal sealed class DocSet(IReadOnlyList<DocPage> pages)
     public IEnumerable<DocPage> Topics => pages.Where(page => page.Topic is not null);
 
     /// <summary>
-    /// Reads the Markdown pages in the <c>docs/</c> folder. A page in <paramref name="generated"/> is used instead of the file with the
-    /// same path, because the file on disk may be outdated.
+    /// Reads the Markdown pages in the <c>docs/</c> folder. The newly generated pages in <paramref name="generated"/> take the place of
+    /// their files on disk, which may be outdated.
     /// </summary>
     public static DocSet Load(string root, params DocPage[] generated)
     {

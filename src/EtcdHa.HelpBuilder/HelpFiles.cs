@@ -3,7 +3,10 @@ using System.Management.Automation.Runspaces;
 
 namespace EtcdHa.HelpBuilder;
 
-/// <summary>Generates <c>en-US/</c>, <c>docs/cmdlets/</c>, and the error and topology references.</summary>
+/// <summary>
+/// Generates the module's help: the files in <c>en-US/</c> and <c>docs/cmdlets/</c>, and the reference pages for errors and for the
+/// topology.
+/// </summary>
 internal static class HelpFiles
 {
     private static readonly string[] GeneratedFolders = ["en-US/", CmdletPages.Folder];

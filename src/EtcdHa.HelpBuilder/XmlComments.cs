@@ -58,8 +58,8 @@ internal sealed partial class XmlComments
         _ => "",
     };
 
-    // Returns the help text for a reference in an XML comment. A cref is shortened to its last name, without namespace or parameters. For
-    // example, cref="T:EtcdHa.EtcdMember" becomes EtcdMember.
+    // Returns the help text for a reference in an XML comment. For a cref, only the part after the last dot is kept, without any parameter
+    // list. For example, cref="T:EtcdHa.EtcdMember" becomes EtcdMember.
     private static string Referred(XElement reference)
     {
         string target = reference.Attribute("cref")?.Value ?? reference.Attribute("langword")?.Value

@@ -13,8 +13,8 @@ namespace EtcdHa;
 /// </summary>
 internal static class CompactJson
 {
-    // The method that converts a nested output object to Newtonsoft's JObject. ConvertTo-Json writes a JObject in full, regardless of
-    // -Depth. The method is looked up at run time, because the Newtonsoft assembly comes with PowerShell.
+    // Newtonsoft's JObject.FromObject method. Nested output objects are converted to JObject, because ConvertTo-Json writes a JObject in
+    // full regardless of -Depth. The method is looked up by reflection, because PowerShell supplies the Newtonsoft assembly at run time.
     private static readonly MethodInfo? ToJObject =
         Type.GetType("Newtonsoft.Json.Linq.JObject, Newtonsoft.Json")?.GetMethod("FromObject", [typeof(object)]);
 

@@ -29,9 +29,9 @@ internal interface ICompactJson : IDynamicInterfaceCastable
     RuntimeTypeHandle IDynamicInterfaceCastable.GetInterfaceImplementation(RuntimeTypeHandle interfaceType)
         => typeof(IJsonDictionary).TypeHandle;
 
-    // Checks whether a type is IDictionary, or ICollection, which declares the dictionary's Count. A record pretends to implement these two
-    // interfaces when the call stack shows that ConvertTo-Json is running. A record never pretends to implement IEnumerable. PowerShell
-    // tests every pipeline object for IEnumerable, and examining the call stack for each test would be slow.
+    // Checks whether a type is IDictionary or ICollection (which declares Count). EtcdHa's output records pretend to implement these two
+    // interfaces while ConvertTo-Json is on the call stack, so that they can control their JSON. IEnumerable is left out for speed:
+    // PowerShell tests every pipeline object for IEnumerable, and each test would have to examine the call stack.
     private static bool IsDictionary(RuntimeTypeHandle type)
         => type.Equals(typeof(IDictionary).TypeHandle) || type.Equals(typeof(ICollection).TypeHandle);
 

@@ -15,9 +15,8 @@ internal static class IndexedList
     public static IReadOnlyList<T>? Of<T>(IReadOnlyList<T>? list) => list is null or Items<T> ? list : new Items<T>([.. list]);
 
     /// <summary>
-    /// Returns an empty list of a type that PowerShell can index and print. Use this method instead of <c>[]</c> as the initial value of a
-    /// list property. A property's <c>init</c> accessor converts an assigned list to that type, but the initial value bypasses the
-    /// accessor.
+    /// Returns an empty list that PowerShell can index and print. Use this method instead of <c>[]</c> to initialize a list property. The
+    /// property's <c>init</c> accessor converts assigned lists for PowerShell, but C# does not call that accessor for the initial value.
     /// </summary>
     public static IReadOnlyList<T> Empty<T>() => new Items<T>([]);
 

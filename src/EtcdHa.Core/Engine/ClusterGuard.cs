@@ -23,9 +23,8 @@ internal sealed class ClusterGuard(
     int throttleLimit,
     TimeProvider clock) : IHostGuard
 {
-    // The maximum age of the facts that were collected from the hosts. If the facts are older than this limit when the command locks the
-    // hosts, the command inspects the hosts again. The reason is that the hosts may have changed while the command waited at a confirmation
-    // prompt.
+    // How long the result of inspecting the hosts stays valid. The hosts can change while a command waits at a confirmation prompt. If the
+    // result is older than this limit when the command locks the hosts, the command therefore inspects the hosts again.
     private static readonly TimeSpan InspectionMaxAge = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
@@ -133,9 +132,8 @@ internal sealed class ClusterGuard(
             0, members.Count, new ParallelOptions { MaxDegreeOfParallelism = throttleLimit, CancellationToken = cancellationToken },
             async (i, token) => found[i] = await hosts.InspectAsync(members[i], InspectedHost.Query(topology, members[i]), token));
 
-        // The topology that was passed to the command may lack the cluster ID or the initial-cluster-token. In that case, take the missing
-        // value from the topology in the staging folder. For example, the token is missing during Restore-EtcdCluster, because the restore
-        // generates a new token later.
+        // If the command's topology lacks the cluster ID or the initial-cluster-token, take the missing value from the topology in the
+        // staging folder. For example, Restore-EtcdCluster has no token at this point, because it generates a new token later.
         EtcdTopology? staged = StagedTopology.Find(stagingPath);
         EtcdTopology known = topology with
         {
@@ -168,16 +166,15 @@ internal sealed class ClusterGuard(
                       select KeyValuePair.Create((member.Name, name), certificate)).ToDictionary(),
         };
 
-        // Returns the member under whose name the staging folder stores the given member's certificates. Normally, the given member itself
-        // is returned. If a command that renames the member was interrupted, the newest certificates are already stored under the new name.
-        // In that case, the member is returned with its new name.
+        // Returns the member with the name under which the staging folder stores its newest certificates. Normally, this is the member's
+        // current name. If a command that renames the member was interrupted, the certificates may already be stored under the new name.
         EtcdMember StagedAs(EtcdMember member) => request.Operation is ClusterOperation.ChangeMember && request.IsTarget(member)
             && staged?.Members.FirstOrDefault(m => m.Address == member.Address) is { } renamed
             && folder.MissingCertificates(renamed).Count == 0 ? renamed : member;
     }
 
-    // Queries etcd for its member list, and adds the list to the facts collected about the cluster. Only members that were found running
-    // are queried, so that a host that already timed out over SSH does not cause a second timeout.
+    // Queries etcd for its member list, and adds the list to the facts about the cluster. Only hosts on which a running etcd was found are
+    // queried. This avoids waiting for a second timeout on a host that did not respond over SSH.
     private async Task<ClusterFacts> WithMemberListAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         EtcdTopology running = topology with
@@ -208,9 +205,9 @@ internal sealed class ClusterGuard(
         }
     }
 
-    // Finds running members that are missing from the topology. Such a member shows that the topology is outdated. This method is used when
-    // the cluster has no quorum, so it reads the list of members from files on the hosts instead of querying etcd. Those files may still
-    // list a member whose host was lost and has since been replaced. Therefore, a member is reported only if its host responds.
+    // Finds running members that the topology does not list, which shows that the topology is outdated. This method is used when the
+    // cluster has no quorum, so it reads the member list from files on the hosts instead of querying etcd. Those files may still list a
+    // member that was replaced after its host was lost, so a member is returned only if its host responds.
     private async Task<IReadOnlyList<string>> FindUnlistedMembersAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         string?[] found = await Task.WhenAll(facts.Members.SelectMany(h => h.KnownMembers).DistinctBy(known => known.PeerUrl).Select(
@@ -220,8 +217,8 @@ internal sealed class ClusterGuard(
                     : null));
         return [.. found.OfType<string>()];
 
-        // Checks whether a host responds and still belongs to this cluster. The host is queried over SSH first, and through etcd's API if
-        // SSH fails. Both ways are needed, because a working host may have an unknown SSH host key or a stopped etcd.
+        // Checks whether a host responds and still belongs to this cluster. The host is queried over SSH first, because SSH works even if
+        // etcd is stopped. If SSH fails, for example because the host key is unknown, the host is queried through etcd's API.
         async Task<bool> IsAliveAsync(EtcdMember member)
         {
             HostEtcd? host = await hosts.TryQueryAsync(member, HostEtcd.Query(topology, member), ProbeTime, cancellationToken);
@@ -234,8 +231,9 @@ internal sealed class ClusterGuard(
             await using EtcdClusterClient health = newHealth();
             try
             {
-                // This member is not in the topology, so the staging folder has no client certificate for it. To query the member anyway,
-                // give it the name of the topology's first member. The health check then uses the first member's client certificate.
+                // The health check selects its client certificate by member name, but the staging folder has no certificate for a member
+                // that is not in the topology. Query this member under the name of the topology's first member, so that the check finds a
+                // certificate.
                 EtcdTopology alone = topology with { Members = [member with { Name = topology.Members[0].Name }] };
                 return (await health.CheckAsync(alone, cancellationToken))[0].ClusterId == facts.ClusterId;
             }
@@ -246,10 +244,9 @@ internal sealed class ClusterGuard(
         }
     }
 
-    // Checks whether the cluster ever had a quorum, by reading the members' databases. A data directory alone does not prove a past quorum,
-    // because etcd creates the directory before the cluster first reaches a quorum. If the cluster never had a quorum, each database is at
-    // revision 1, and its Raft index is no higher than the number of members. If a database cannot be read, the method assumes that the
-    // cluster had a quorum.
+    // Checks whether the cluster ever had a quorum. An existing data directory is no evidence, because etcd creates it before the first
+    // quorum. The method reads the members' databases instead: a revision above 1, or a Raft index above the number of members, shows a
+    // past quorum. If a database cannot be read, the method returns true.
     private async Task<bool> HasCommittedDataAsync(ClusterFacts facts, CancellationToken cancellationToken)
     {
         DataPosition?[] positions = await Task.WhenAll(facts.Members.Select(

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Engine;
 
-/// <summary>One error that occurred while a cmdlet was working on a cluster.</summary>
+/// <summary>An error that occurred while a cmdlet was working on a cluster, together with the affected member.</summary>
 /// <param name="Member">The member whose host failed; null if the error does not concern a single member.</param>
 internal sealed record Failure(Exception Error, EtcdMember? Member = null)
 {

@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Engine;
 internal delegate Task PhaseStep(CancellationToken cancellationToken);
 
 /// <summary>
-/// One part of the plan for a cluster operation. For example, a restore consists of several such parts, which are called phases. A phase
-/// consists of checks and of the changes to make to the cluster.
+/// One stage in the plan of a cluster operation, such as a restore. A phase consists of changes to make to the cluster, and of checks that
+/// run before and after those changes.
 /// </summary>
 /// <param name="Id">The stable lower-case name that identifies the phase in plans, journals, results and tests, such as
 /// <c>swap-data</c>.</param>
@@ -23,9 +23,9 @@ internal sealed record Phase(string Id, string Description)
     public IReadOnlyList<PhaseStep> Preconditions { get; init; } = [];
 
     /// <summary>
-    /// Descriptions of the changes that <see cref="Apply"/> may make. <see cref="Runner"/> computes the plan twice, before and after it
-    /// locks the hosts, and requires the same descriptions both times. A description therefore must not contain a timestamp or a random
-    /// value.
+    /// Descriptions of the changes that the <see cref="Apply"/> callback may make. A description must not contain a timestamp or a random
+    /// value, because EtcdHa computes the plan twice and requires identical descriptions. The plan is computed once before the hosts are
+    /// locked, and once afterwards.
     /// </summary>
     public IReadOnlyList<EtcdPhaseChange> Pending { get; init; } = [];
 
@@ -36,8 +36,8 @@ internal sealed record Phase(string Id, string Description)
     public PhaseStep? Apply { get; init; }
 
     /// <summary>
-    /// The callback that verifies the result of this part of the plan. The callback runs even if this part had nothing to change. To verify
-    /// earlier parts of the plan in a separate part, add a <see cref="Phase"/> that has this callback and no changes.
+    /// The callback that verifies the result of this <see cref="Phase"/> of the plan. The callback runs even if the phase had nothing to
+    /// change. A phase can therefore consist of only this callback, in order to verify the results of earlier phases.
     /// </summary>
     public PhaseStep? Verify { get; init; }
 
@@ -46,20 +46,19 @@ internal sealed record Phase(string Id, string Description)
     /// </summary>
     public PhaseStep? OnFailure { get; init; }
 
-    /// <summary>Whether starting this part of the plan makes it impossible to roll back the cluster operation.</summary>
+    /// <summary>Whether the cluster operation can no longer be rolled back once this <see cref="Phase"/> of its plan has started.</summary>
     public bool IsPointOfNoReturn { get; init; }
 
     /// <summary>
-    /// Whether a cluster operation continues on the remaining hosts after one host fails in this part of the plan. If true, the rest of the
-    /// plan skips the failed host, and the host's error is reported when the operation ends. A <see cref="HostsFailedException"/> always
-    /// stops the operation, even if this property is true.
+    /// Whether a cluster operation continues on the remaining hosts after one host fails in this <see cref="Phase"/> of the plan. If true,
+    /// the rest of the plan skips the failed host, and the host's error is reported when the operation ends. If the phase throws a
+    /// <see cref="HostsFailedException"/>, the operation stops regardless of this property.
     /// </summary>
     public bool ContinuesWithoutFailedHosts { get; init; }
 
     /// <summary>
-    /// Whether the <see cref="Verify"/> callback runs even if the whole plan has no changes. That callback checks the result of this part
-    /// of the plan. For a plan without changes, the cmdlet runs the callback without asking for confirmation and without locking the hosts.
-    /// It also does so if -WhatIf is specified.
+    /// Whether the <see cref="Verify"/> callback runs even if the whole plan has no changes. In that case, the callback runs without a
+    /// confirmation prompt and without locking the hosts, even with -WhatIf.
     /// </summary>
     public bool IsAlwaysVerified { get; init; }
 

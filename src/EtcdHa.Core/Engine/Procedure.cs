@@ -16,8 +16,8 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     public string? Details { get; init; }
 
     /// <summary>
-    /// The errors of the hosts that were excluded from the plan. The plan runs on the remaining hosts, and these errors are reported
-    /// afterwards.
+    /// The errors that caused hosts to be excluded from the plan. The plan runs on the remaining hosts, and these errors are reported after
+    /// the plan has run.
     /// </summary>
     public IReadOnlyList<Failure> LeftOut { get; init; } = [];
 
@@ -34,7 +34,9 @@ internal sealed record ProcedurePlan(string Summary, IReadOnlyList<Phase> Phases
     /// </summary>
     public bool LocksOnDemand { get; init; }
 
-    /// <summary>A value for <see cref="Lock"/> that locks nothing. Use it for a plan that changes no member's host.</summary>
+    /// <summary>
+    /// A locking function that locks no host. Assign it to <see cref="Lock"/> if the plan does not change any member's host.
+    /// </summary>
     public static PhaseStep NoHosts { get; } = _ => Task.CompletedTask;
 
     public bool HasChanges => Phases.Any(phase => phase.Pending.Count > 0);
@@ -66,7 +68,7 @@ internal abstract class Procedure(ClusterContext context) : IAsyncDisposable
 
     protected ClusterContext Context => context;
 
-    /// <summary>The quorum guard that all phases of this procedure share.</summary>
+    /// <summary>The quorum guard that all steps of this cluster operation share.</summary>
     protected QuorumGuard QuorumGuard { get; } = context.NewQuorumGuard();
 
     /// <summary>
@@ -88,7 +90,9 @@ internal abstract class Procedure<TState>(ClusterContext context) : Procedure(co
     public sealed override async Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
         => Plan(await ObserveAsync(cancellationToken));
 
-    /// <summary>Observes the cluster without changing it. Throws if no plan is possible in the observed state.</summary>
+    /// <summary>
+    /// Reads the state of the cluster without changing anything. Throws if the operation cannot be planned for a cluster in that state.
+    /// </summary>
     protected abstract Task<TState> ObserveAsync(CancellationToken cancellationToken);
 
     protected abstract ProcedurePlan Plan(TState state);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace EtcdHa.Core.Engine;
 
-/// <summary>Reports progress after one numbered step of a plan (an <see cref="EtcdPhase"/>) has ended.</summary>
+/// <summary>A progress message which reports that one step of a plan (an <see cref="EtcdPhase"/>) has ended.</summary>
 /// <param name="Number">The position of the step in the plan, starting at 1.</param>
 /// <param name="Count">The number of steps in the plan.</param>
 internal sealed record PhaseProgress(EtcdPhase Phase, int Number, int Count)

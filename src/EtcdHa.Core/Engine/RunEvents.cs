@@ -26,7 +26,7 @@ internal record RunEvents
     public Action<Exception> Failed { get; init; } = ExceptionDispatchInfo.Throw;
 
     /// <summary>
-    /// A callback that reports an error without stopping the cluster operation. Use it for errors that running the operation again would
+    /// A callback that reports an error but lets the cluster operation continue. Use it for an error that a retry of the operation would
     /// not fix.
     /// </summary>
     public Action<Exception> Incomplete { get; init; } = ExceptionDispatchInfo.Throw;

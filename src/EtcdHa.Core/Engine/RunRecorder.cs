@@ -15,7 +15,8 @@ internal sealed class RunRecorder(EtcdRun run, RunEvents events, TimeProvider cl
     public IEnumerable<EtcdPlanStep> Open => Steps.Where(s => !_results.ContainsKey(s.Number));
 
     /// <summary>
-    /// The results of all steps, in plan order. A step that has not ended counts as failed if it was started, otherwise as skipped.
+    /// The results of all plan steps, in plan order. A step that started but did not end is reported as failed. A step that never started
+    /// is reported as skipped.
     /// </summary>
     public IReadOnlyList<EtcdPlanStepResult> ResultsWithSkipped =>
     [

@@ -51,7 +51,9 @@ internal sealed class Runner
         });
     }
 
-    /// <summary>Plans a procedure, asks the user to confirm the plan, and runs it.</summary>
+    /// <summary>
+    /// Creates the plan for a cluster operation (a procedure), asks the user to confirm the plan, and then runs the plan.
+    /// </summary>
     /// <param name="create">Creates the procedure from a context that reports its events to this runner.</param>
     /// <param name="confirm">Receives the text of the plan, and returns false to cancel the procedure. It is not called if there is nothing
     /// to change.</param>
@@ -221,8 +223,8 @@ internal sealed class Runner
         }
         catch (HostsFailedException) when (!_failures.IsEmpty)
         {
-            // One or more hosts failed, and their errors have already been reported. Mark the operation as having to stop, without adding
-            // another error.
+            // One or more hosts failed, so the operation must stop. Do not add another error, because the hosts' errors have already been
+            // reported.
             Interlocked.Increment(ref _stopping);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)

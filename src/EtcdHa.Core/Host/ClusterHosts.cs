@@ -38,7 +38,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Marks the current cmdlet execution as failed, so that the hosts' journals record the failure.</summary>
+    /// <summary>Marks the running cmdlet as failed, so that the journal on each host records the failure.</summary>
     public void Fail() => _run?.HasFailed = true;
 
     /// <summary>Returns the SSH session to a member's host, and connects if necessary.</summary>
@@ -78,7 +78,10 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Throws if the host belongs to another cluster, or if <see cref="InspectAsync"/> failed for the host.</summary>
+    /// <summary>
+    /// Throws if a member's host belongs to another etcd cluster. Also throws if an earlier inspection of that host
+    /// (<see cref="InspectAsync"/>) failed.
+    /// </summary>
     public void ThrowIfUnusable(EtcdMember member)
     {
         if (_unreported.TryRemove(KeyOf(member), out EtcdHaException? error) || (error = Guard?.RefusalOf(NameOf(member))) is not null)
@@ -93,7 +96,8 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         => _sessions.TryGetValue(KeyOf(member), out Lazy<Task<HostSession>>? session) && session.Value.IsCompletedSuccessfully;
 
     /// <summary>
-    /// Runs a short script on every connected host, with permission to make changes. A host whose SSH connection has been lost is skipped.
+    /// Runs a short script on every host that has an open SSH connection. The script is allowed to change the host. If the connection to a
+    /// host has been lost, that host is skipped.
     /// </summary>
     public Task ChangeConnectedAsync(string what, string script, CancellationToken cancellationToken)
         => Task.WhenAll(Open.Select(async session =>
@@ -151,9 +155,9 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
     }
 
     /// <summary>
-    /// Updates a member's SSH connection after the member's name, address or SSH target has changed. Afterwards, the old definition of the
-    /// member (<paramref name="before"/>) and the new one (<paramref name="after"/>) share one connection. That connection uses the new SSH
-    /// settings, because the old address may no longer work.
+    /// Switches a member's SSH connection to new settings after the member's name, address or SSH target has changed. From then on, a
+    /// connection request for either the old member definition (<paramref name="before"/>) or the new one (<paramref name="after"/>)
+    /// returns the same connection. That connection uses the new SSH settings, because the old address may no longer work.
     /// </summary>
     public async Task RedirectAsync(EtcdMember before, EtcdMember after)
     {
@@ -165,7 +169,7 @@ internal sealed class ClusterHosts(ISshConnector connector, Func<EtcdMember, Res
         }
     }
 
-    /// <summary>Cancels pending logins and closes every connection.</summary>
+    /// <summary>Closes the SSH connections to all hosts, and cancels any SSH logins that are in progress.</summary>
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync();

@@ -23,9 +23,9 @@ internal sealed record EtcdProcess(
     private const char PartSeparator = '\x1e';
 
     /// <summary>
-    /// Defines two shell functions. <c>config_of FILE</c> prints selected settings of an etcd configuration file, and omits all other
-    /// settings because they may be secret. <c>same_file A B</c> tests whether two paths refer to the same file. It uses the test operator
-    /// <c>-ef</c>, which POSIX added only in 2024 but dash, bash and BusyBox have always supported.
+    /// Defines two shell functions. <c>config_of FILE</c> prints only selected settings of an etcd configuration file, because the other
+    /// settings may be secret. <c>same_file A B</c> tests whether two paths refer to the same file. <c>same_file</c> relies on the test
+    /// operator <c>-ef</c>. That operator was not in POSIX before 2024, but dash, bash and BusyBox have always supported it.
     /// </summary>
     public const string FileFunctions = """
         # shellcheck disable=SC3013

@@ -7,8 +7,8 @@ using EtcdHa.Core.Host.Kubelet;
 
 namespace EtcdHa.Core.Host;
 
-/// <summary>The state of etcd as seen from its host, rather than through etcd's API.</summary>
-/// <param name="All">The etcd processes on the host. Processes of user accounts that are unrelated to the member are left out.</param>
+/// <summary>The state of etcd on one host, read from the host's processes and files rather than through etcd's API.</summary>
+/// <param name="All">The etcd processes on the host, except those that run under a user account unrelated to the member.</param>
 /// <param name="Own">The etcd processes that use the data directory or the ports of this host's member.</param>
 /// <param name="IsKubeletRunning">Whether the kubelet service is running. Without a running kubelet, the manifest has no effect.</param>
 /// <param name="Manifest">The member's manifest; null if there is none. If a manifest exists, etcd may start at any moment.</param>
@@ -69,8 +69,8 @@ internal sealed record HostEtcd(
     public EtcdCommandLine? NextStart => Pod is { } pod ? pod.Settings(Volumes.ConfigLines[pod.ConfigFile ?? ""]) : null;
 
     /// <summary>
-    /// Whether etcd will use <c>--force-new-cluster</c> at its next start. If the manifest does not show etcd's flags, for example because
-    /// it runs a script, the flags of the running etcd are checked instead.
+    /// Whether etcd will use <c>--force-new-cluster</c> at its next start. The flag is looked up in the manifest. If the manifest does not
+    /// list etcd's flags, for example because a script starts etcd, the flags of the running etcd process are checked instead.
     /// </summary>
     public bool ForcesNewCluster => Pod is { } pod && NextStart is { } next
         && (pod.ForcesNewCluster || next.ForcesNewCluster || (next["data-dir"] is null && Own.Any(p => p.Settings.ForcesNewCluster)));

@@ -43,8 +43,9 @@ internal sealed record HostAnswer(HostState State, string Text) : RemoteAnswer(S
     public IReadOnlyDictionary<string, string> Parts { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Merges this response from a host with an earlier response from the same host (<paramref name="known"/>), and returns the merged
-    /// copy. Two things are taken from the earlier response: the states of paths and systemd units, and the output of the given scripts.
+    /// Combines a host's response to a query with an earlier response from the same host (<paramref name="known"/>). The earlier response
+    /// supplies the state of any path or systemd unit that the new response lacks. It also supplies the output of the scripts that are
+    /// listed in <paramref name="scripts"/>.
     /// </summary>
     public HostAnswer With(HostAnswer known, IEnumerable<string> scripts) => this with
     {

@@ -53,8 +53,8 @@ internal sealed class HostSession(HostLink link, ResolvedSshTarget target, Recon
     }
 
     /// <summary>
-    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this SSH session. A second call for the same cmdlet does
-    /// nothing, so the cmdlet keeps any lock that it already holds on the host.
+    /// Allows a running cmdlet (<paramref name="run"/>) to change the host through this SSH session. Calling this method again for the same
+    /// cmdlet does nothing. If the cmdlet has already locked the host, it therefore keeps that lock.
     /// </summary>
     public void Begin(HostRun run)
     {

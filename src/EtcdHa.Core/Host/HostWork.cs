@@ -1,6 +1,9 @@
 namespace EtcdHa.Core.Host;
 
-/// <summary>Runs work on one of several hosts. A failure is reported to a callback, so that it does not affect the other hosts.</summary>
+/// <summary>
+/// Runs a task for one host and passes any error to a callback instead of throwing it. A failure on one host therefore does not stop the
+/// tasks for other hosts.
+/// </summary>
 internal static class HostWork
 {
     /// <summary>Runs <paramref name="work"/> for one member. On an error, calls <paramref name="failed"/> and returns false.</summary>

@@ -10,12 +10,12 @@ namespace EtcdHa.Core.Host;
 internal interface IChangeHook
 {
     /// <summary>
-    /// The host queries whose results this hook needs. To save an SSH round trip, they are sent together with the queries of the
-    /// installation step that calls the hook.
+    /// The queries that the implementing class needs to run on the host. To save an SSH round trip, EtcdHa sends these queries together
+    /// with the queries of the current installation step.
     /// </summary>
     IEnumerable<HostQuery> Queries => [];
 
-    /// <summary>Receives the host's response to the additional queries that this hook requested in <see cref="Queries"/>.</summary>
+    /// <summary>Called with the host's response to the queries in the <see cref="Queries"/> property.</summary>
     void OnObserved(HostAnswer answer)
     {
     }
@@ -58,8 +58,8 @@ internal sealed record StepTools(OperationLog Log, IChangeHook? Hook = null)
     public HostAnswer? CachedAnswer { get; init; }
 
     /// <summary>
-    /// Runs the read-only queries that an installation step needs on a host. If a <see cref="Hook"/> is set, this method sends the hook's
-    /// queries in the same SSH round trip, and passes the host's response to the hook.
+    /// Runs an installation step's read-only queries on a host. If the <see cref="Hook"/> property is set, the hook's own queries run in
+    /// the same SSH round trip, and the hook also receives the host's response.
     /// </summary>
     public async Task<HostAnswer> ObserveAsync(HostSession session, IEnumerable<HostQuery> queries, CancellationToken cancellationToken)
     {

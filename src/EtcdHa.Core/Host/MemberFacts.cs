@@ -7,10 +7,10 @@ namespace EtcdHa.Core.Host;
 /// <param name="Texts">The contents of the requested files, by path. Missing files and files over 64 KiB are omitted.</param>
 internal sealed record MemberFacts(MemberTarget Target, HostAnswer Answer, HostEtcd Etcd, IReadOnlyDictionary<string, string> Texts)
 {
-    // Defines a shell function that prints a text file of up to 64 KiB. The limit is sufficient for all text files that EtcdHa writes. The
-    // function skips symbolic links, because a link could point to a private key, and EtcdHa would then display and save that key. Files in
-    // the SSH user's home directory are read as that user, not as root. The reason is that the user could replace such a file with a link
-    // after the function has checked for links.
+    // Defines a shell function that prints a text file of up to 64 KiB, which is enough for every text file that EtcdHa writes. The
+    // function skips symbolic links, because a link to a private key would make EtcdHa display and save that key. The SSH user could still
+    // replace a file in their home directory with a link just after this check. Files in that directory are therefore read as the SSH user,
+    // not as root.
     private const string TextFunction = """
         text() {
             case $1 in '~/'*) p=$home/${1#'~/'} as=as_user ;; *) p=$1 as= ;; esac

@@ -36,8 +36,8 @@ internal static class OperationRecord
         answer => answer.Rows("unfinished", 2).ToDictionary(row => Enum.Parse<OperationKind>(row[0]), row => RemoteText.Sanitize(row[1])));
 
     /// <summary>
-    /// Returns the commands that finish an interrupted operation of the given kind. The commands are read from the marker files that the
-    /// operation left on the members' hosts. Unreachable hosts are skipped.
+    /// Returns the command lines that the user must run to finish an interrupted operation, such as an upgrade. The operation saved these
+    /// command lines in marker files on the members' hosts. Unreachable hosts are skipped.
     /// </summary>
     public static async Task<IReadOnlyList<string>> FindAsync(
         ClusterHosts hosts, IEnumerable<EtcdMember> members, OperationKind kind, CancellationToken cancellationToken)

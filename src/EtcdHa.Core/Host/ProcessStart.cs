@@ -34,7 +34,7 @@ internal static class ProcessStart
         => new($"{Function}started {program}", answer => answer.Values("started").Length > 0);
 
     /// <summary>
-    /// Returns a query that checks whether the given file was modified after a running process of the given program started.
+    /// Returns a query that checks whether the given program has been running since before the given file was last modified.
     /// </summary>
     public static HostQuery<bool> IsBeforeChangeOf(string program, string path) => new(
         $"{Function}started {program}",

@@ -1,7 +1,8 @@
 namespace EtcdHa.Core.Staging;
 
 /// <summary>
-/// Waits for tasks that generate private keys on the thread pool. Disposes of the generated keys if the wait fails or is cancelled.
+/// Helper methods that wait for private keys to be generated on the thread pool. If the wait fails or is cancelled, the generated keys are
+/// disposed of.
 /// </summary>
 internal static class KeyGeneration
 {

@@ -7,7 +7,8 @@ namespace EtcdHa.Core.Staging;
 internal static class RecordedFields
 {
     /// <summary>
-    /// Returns the topology, updated with the values that earlier cmdlets saved to the topology file and the staging folder.
+    /// Returns an up-to-date copy of an in-memory topology. The copy includes values, such as the cluster ID, that earlier cmdlets saved in
+    /// the topology file or the staging folder.
     /// </summary>
     /// <exception cref="EtcdStagingException">See <see cref="StagedTopology.Resolve"/>.</exception>
     public static EtcdTopology Resolve(EtcdTopology topology, string stagingPath)
@@ -30,8 +31,8 @@ internal static class RecordedFields
             CaKeyHost = StagedTopology.WithCaKeyHost(topology with { CaKeyHost = null }, file).CaKeyHost ?? topology.CaKeyHost,
         };
 
-        // Keep the cluster ID of the in-memory topology if the topology file or the staging folder has the same ID. A match with the
-        // staging folder alone is enough, because an earlier cmdlet may have been unable to write the ID to the topology file.
+        // Decide whether the in-memory topology can keep its cluster ID. It can if either the topology file or the staging folder has the
+        // same ID. The topology file does not have to match, because an earlier cmdlet may have been unable to write the ID to that file.
         if (file.ClusterId == topology.ClusterId
             || (topology.ClusterId is not null && TopologyStore.TryLoad(new StagingFolder(stagingPath).TopologyPath)?.ClusterId is { } id
                 && id == topology.ClusterId))

@@ -16,7 +16,10 @@ internal sealed partial class SafetySnapshots(StagingFolder folder)
     /// <summary>Returns the paths of the fully downloaded etcd snapshots in the staging folder, newest first.</summary>
     public IReadOnlyList<string> List() => [.. Files().Where(path => Path.GetExtension(path) == ".db").Reverse()];
 
-    /// <summary>Makes sure that git ignores the staging folder, and returns the path for a new snapshot in that folder.</summary>
+    /// <summary>
+    /// Returns the path in the staging folder at which to save a new etcd snapshot. Also writes a .gitignore file, so that git ignores the
+    /// staging folder.
+    /// </summary>
     public string Prepare(DateTimeOffset now)
     {
         folder.Files.WriteGitIgnore();

@@ -79,7 +79,7 @@ internal sealed class SignedCertificates(StagingFolder folder, EtcdTopology topo
         (EtcdMember member, string name) = (request.Member, request.Profile.Name);
         string place = folder.CertificatePath(member, name);
         _warnings.AddRange(CertificateChecks.ExtraSansAndUsages(pem, request.Profile)
-            .Select(more => $"{path}: the certificate {name} of member {member} differs from the expected certificate ({more}). "
+            .Select(more => $"{path}: the {name} certificate of member {member} has different SANs or key usages than requested ({more}). "
                 + "etcd still accepts this certificate."));
         _files.WriteText(folder.CertificatePath(member, KubeadmCertificates.CaName), ca);
         _files.Protect(folder.KeyPath(member, name));

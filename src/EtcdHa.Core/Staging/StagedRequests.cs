@@ -81,8 +81,8 @@ internal sealed class StagedRequests(StagingFolder folder, EtcdTopology topology
             _files.Delete(certificatePath);
         }
 
-        // An existing private key file may be overwritten if it already holds the key that is about to be written. Overwriting then only
-        // converts the file to kubeadm's format, so no key is lost.
+        // If the private key file already contains the same key, it is safe to overwrite the file. The write then only converts the key to
+        // kubeadm's file format.
         bool keyKept = folder.ReadPublicKey(keyPath)?.PublicKeyInfo.AsSpan().SequenceEqual(key.PublicKeyInfo) == true;
         bool replace = replacement != CertificateReplacement.None;
         _files.Write(keyPath, made.KeyPem.Span, secret: true, replace || keyKept);

@@ -67,8 +67,8 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     public bool HasOldKey => _files.Exists(folder.CaPath(Old, ".key"));
 
     /// <summary>
-    /// Whether the CA rotation has ever started to remove the old CA from the hosts. The value stays true during a rollback. If the value
-    /// is true, a running etcd or API server may trust only the new CA, even after a rollback has put the old CA back into its CA file.
+    /// Whether the CA rotation has ever started to remove the old CA from the hosts. The value stays true during a rollback. A rollback
+    /// adds the old CA back to the CA files, but an etcd or API server that is still running might continue to trust only the new CA.
     /// </summary>
     public bool WasOldDropped => _files.Exists(folder.CaPath(Old, Dropped));
 
@@ -99,15 +99,15 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
         DateTimeOffset? end = CertificateDocument.TryRead(_files.ReadText(folder.CaCertificatePath) ?? "", out _)?.NotAfter;
         StagedCa.Pair current = folder.Ca.ReadPair(end < now ? end.Value : now);
 
-        // An earlier CA rotation may have been interrupted while it created its CA files. Those files were never used, so delete them.
+        // Delete any CA files that remain from an interrupted attempt to start a CA rotation. Those files were never used.
         DeleteFiles();
         Copy(folder.CaKeyPath, folder.CaPath(Old, ".key"));
         _files.WriteText(
             folder.CaPath(Old, ".crt"),
             string.Concat(Pem.Certificates(current.CertificatePem).Select(der => Pem.Write(Pem.Certificate, der))));
 
-        // Always give the new CA a random serial number and a subject key identifier, even if kubeadm of this Kubernetes version would not.
-        // The old and the new CA have the same name, so these two fields are needed to tell them apart.
+        // Always give the new CA a random serial number and a subject key identifier, even if the topology's kubeadm version would not do
+        // so. The old CA and the new CA have the same subject name, so these two fields are needed to distinguish them.
         KubeadmCertificateRules rules = KubeadmCertificateRules.Of(topology);
         rules = rules with
         {
@@ -154,9 +154,9 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
     /// <summary>Ends the CA rotation by deleting its files from the staging folder, including the private key of the replaced CA.</summary>
     public void DeleteFiles()
     {
-        // The order of deletion matters if this cleanup is interrupted. Delete new-ca.crt first, because a CA rotation counts as in
-        // progress while that file exists. Delete old-ca.crt last, because a leftover old-ca.crt tells the next command that the cleanup
-        // did not finish.
+        // Delete the files in an order that is safe if this cleanup is interrupted. Delete new-ca.crt first, because a CA rotation counts
+        // as in progress while that file exists. Delete old-ca.crt last, because the next command uses that file to detect an unfinished
+        // cleanup.
         string[] inOrder = [New + ".crt", _names.Leaving + ".key", _names.Coming + ".key", Old + Dropped, Old + ".crt"];
         foreach (string file in inOrder)
         {
@@ -166,8 +166,9 @@ internal sealed class StagedRotation(StagingFolder folder, bool isRollback = fal
 
     private string Certificate(string name) => _files.ReadText(folder.CaPath(name, ".crt")) ?? "";
 
-    // During a CA rotation, an operator can supply a missing CA private key by saving it as ca.key in the staging folder. This method
-    // checks whether ca.key matches the old CA or the new CA. It then copies the key to old-ca.key or new-ca.key, unless that file exists.
+    // During a CA rotation, an operator can supply a missing CA private key by saving it as ca.key in the staging folder. If that key
+    // matches the old CA, this method copies it to old-ca.key. If it matches the new CA, this method copies it to new-ca.key. An existing
+    // file is never overwritten.
     private void AdoptCaKey()
     {
         if (folder.ReadPublicKey(folder.CaKeyPath) is not { } key)

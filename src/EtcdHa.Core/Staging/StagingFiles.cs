@@ -20,8 +20,8 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
     private const UnixFileMode NotOwner = (UnixFileMode)0x3F;
 
     /// <summary>
-    /// The share mode for reading files. One cmdlet may read the journal while another writes it, and Windows permits that only if the
-    /// reader also shares write access.
+    /// The FileShare mode with which files in the staging folder are opened for reading. One cmdlet may read the journal while another
+    /// cmdlet writes to it. Windows allows this only if the reader's FileShare mode permits writing.
     /// </summary>
     public const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
@@ -206,8 +206,10 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         Directory.CreateDirectory(folder, PrivateFolder);
     }
 
-    /// <summary>Whether a file could not be opened because another process holds it: ERROR_SHARING_VIOLATION, ERROR_LOCK_VIOLATION, or
-    /// EWOULDBLOCK of flock.</summary>
+    /// <summary>
+    /// Checks whether an exception means that another process has locked the file. The error is ERROR_SHARING_VIOLATION or
+    /// ERROR_LOCK_VIOLATION on Windows, and EWOULDBLOCK on other systems.
+    /// </summary>
     public static bool IsHeld(Exception e) => e is IOException
         && (OperatingSystem.IsWindows() ? (e.HResult & 0xFFFF) is 32 or 33 : e.HResult == (OperatingSystem.IsLinux() ? 11 : 35));
 
@@ -276,8 +278,8 @@ internal sealed class StagingFiles(string root, bool isIgnoredByGit = false)
         CreatePrivateFolder(folder);
     }
 
-    // Checks that no component of a folder's path is a symbolic link or a file. The check starts at this object's root folder, and ignores
-    // components that do not exist yet.
+    // Throws if a folder on the given path is actually a symbolic link or a file. Only the root folder of this StagingFiles object and the
+    // folders below it are checked. Folders that do not exist yet are ignored.
     private void CheckFolders(string last)
     {
         string folder = root;

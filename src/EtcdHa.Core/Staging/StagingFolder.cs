@@ -54,8 +54,8 @@ internal sealed class StagingFolder
     public string TopologyPath => Join(Path, "topology.yaml");
 
     /// <summary>
-    /// The base file names of the retired CAs in the staging folder. <c>Import-EtcdCluster -Refresh</c> retires a CA that the cluster no
-    /// longer uses.
+    /// The file names, without extension, of the retired CAs in the staging folder. A retired CA is a former CA that
+    /// <c>Import-EtcdCluster -Refresh</c> set aside because the cluster no longer uses it.
     /// </summary>
     public IEnumerable<string> RetiredCas => Files.Entries(Join(Path, $"{CertificatesName}/etcd"))
         .Select(file => "etcd/" + System.IO.Path.GetFileName(file).Split('.')[0])
@@ -244,8 +244,8 @@ internal sealed class StagingFolder
     public void RemoveMember(EtcdMember member) => RemoveFrom(MemberFolder(member), [], []);
 
     // Throws if the staging path points to a machine's real /etc/kubernetes directory, because cleaning up that directory would delete
-    // files that are in use. A folder counts as /etc/kubernetes if it has no topology.yaml but has typical Kubernetes content: a manifests
-    // folder, or the private key of a leaf certificate in its pki folder.
+    // files that are in use. Such a directory is recognized by two signs. It has no topology.yaml. It also has either a manifests folder or
+    // a leaf certificate's private key in its pki folder.
     private void RefuseHostsFolder()
     {
         bool hasHostsFiles = Directory.Exists(Join(Path, "manifests"))

@@ -12,8 +12,8 @@ internal static class TopologyStore
     /// the file cannot be read at all, the error ID is <c>TopologyFileUnreadable</c>.</exception>
     public static EtcdTopology Load(string path) => At(path, TopologyFile.Read(WorkstationFile.Read(path), path));
 
-    // Records in the topology the path of the topology file. Also converts the relative paths in the topology to absolute paths, starting
-    // from the topology file's folder.
+    // Returns a copy of the topology that has its Path property set to the topology file's path. Relative paths in the topology are made
+    // absolute, using the topology file's folder as the base.
     private static EtcdTopology At(string path, EtcdTopology topology)
     {
         string folder = Path.GetDirectoryName(path) ?? "";
@@ -38,8 +38,8 @@ internal static class TopologyStore
             && Path.GetPathRoot(file)!.Equals(Path.GetPathRoot(root), StringComparison.OrdinalIgnoreCase)
             && Relative(root, file).StartsWith("./", StringComparison.Ordinal);
 
-        // Returns a file's relative path in the form in which a topology file stores it. The path always starts with "./" or "../". Without
-        // that prefix, a file named "none" would be mistaken for the keyword none, and a file named "~key" for a home directory.
+        // Returns a file's relative path for use in a topology file. The path always starts with "./" or "../". This prefix prevents two
+        // misreadings: a file named "none" as the keyword none, and a file named "~key" as a user's home directory.
         static string Relative(string from, string file)
         {
             string relative = Path.GetRelativePath(from, file).Replace(Path.DirectorySeparatorChar, '/');
@@ -96,8 +96,8 @@ internal static class TopologyStore
         EtcdTopology old = At(path, TopologyFile.Read(text, path));
         EtcdTopology desired = change(old);
 
-        // First try to edit the topology file by rewriting only the values that changed. If that fails, try again, and also rewrite each
-        // unchanged value that EtcdHa would write differently in YAML.
+        // First try to edit the topology file by rewriting only the values that changed. If that fails, try a broader edit, which also
+        // rewrites unchanged values in EtcdHa's own YAML notation.
         string edited = Edit(Tree(old)) ?? Edit(YamlTree.Parse(text))
             ?? throw new EtcdStagingException(EtcdError.TopologyFileUnwritable, path, "the file's YAML layout cannot be edited in place");
         WorkstationFile.WriteAtomically(path, edited, keepEncoding: true);
@@ -116,9 +116,9 @@ internal static class TopologyStore
             }
         }
 
-        // Converts a topology to a YAML tree, which is used to edit the existing topology file. EtcdHa normally omits the kubeadmApiVersion
-        // field if the field has its default value. If the existing file already has the field, the tree includes even the default value.
-        // The edit then updates the field instead of removing it.
+        // Converts a topology to a YAML tree for editing the existing topology file. The tree normally omits kubeadmApiVersion if its value
+        // is the default. If the existing file has a kubeadmApiVersion field, the tree keeps the field, so that the edit does not delete it
+        // from the file.
         YamlTree Tree(EtcdTopology topology) => YamlTree.Parse(TextAt(path, topology)
             + (old.KubeadmApiVersion is not null && topology.KubeadmApiVersion is { } api && KubeadmApiVersions.NonDefault(topology) is null
                 ? $"kubeadmApiVersion: {api}\n" : ""));
@@ -167,8 +167,8 @@ internal static class TopologyStore
         }
     }
 
-    // Prepares a topology for export to a file. If EtcdHa has already generated an initial-cluster-token, this method clears the topology's
-    // IsTokenGenerated flag. The exported file then stores the token in the same way as a token that the user chose.
+    // Prepares a topology for export to a file. If the initial-cluster-token has already been generated, this method clears
+    // IsTokenGenerated, so that the file stores the token as an ordinary, fixed value.
     private static EtcdTopology Exported(EtcdTopology topology)
         => topology with { IsTokenGenerated = topology is { InitialClusterToken: null, IsTokenGenerated: true } };
 }

@@ -52,8 +52,7 @@ internal sealed class WorkstationJournal : IDisposable
     }
 
     /// <summary>
-    /// Checks whether the user has already been warned that the cmdlet execution with the given ID was interrupted. The journal records
-    /// these warnings.
+    /// Checks the journal to find out whether the user has already been warned about the interrupted command that has the given run ID.
     /// </summary>
     public static bool WasInterruptionReported(string stagingPath, string runId)
         => Lines(stagingPath).Any(l => l.Kind == "noted" && l.RunId == runId);

@@ -6,7 +6,10 @@ public sealed record EtcdBackup : ICompactJson
     /// <summary>The file extension of a snapshot that <c>Protect-EtcdSnapshot</c> encrypted.</summary>
     public const string EncryptedExtension = ".cms";
 
-    /// <summary>The absolute path of the snapshot file, or of the encrypted file if only that exists.</summary>
+    /// <summary>
+    /// The absolute path of the backup's snapshot file. If the backup has only an encrypted snapshot, this is the path of the encrypted
+    /// file.
+    /// </summary>
     public required string Path { get; init; }
 
     /// <summary>The name of the topology, or the member names if the topology has no name.</summary>

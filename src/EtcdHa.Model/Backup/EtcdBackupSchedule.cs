@@ -53,8 +53,8 @@ public sealed record EtcdBackupSchedule : ICompactJson
         .Where(h => h.State != EtcdBackupScheduleState.Ok || State == EtcdBackupScheduleState.Stale)
         .Select(h => $"{h.Member}: {h.Reason}"));
 
-    // Whether the newest backup is recent. The backup's age is taken as an absolute value, so that a backup that a wrong clock dated far in
-    // the future does not count as recent.
+    // Whether the newest backup is recent enough. A host with a wrong clock can give a backup a date far in the future. Such a backup must
+    // not count as recent, so the absolute value of the backup's age is used.
     private bool IsFresh => (Time - LastBackup)?.Duration() <= Periods * Interval;
 
     /// <summary>Returns the cluster name and the state.</summary>

@@ -81,7 +81,9 @@ public sealed record EtcdSnapshot : ICompactJson
     /// <summary>Whether etcd authentication was enabled when the snapshot was taken.</summary>
     public bool? IsAuthEnabled { get; init; }
 
-    /// <summary>The result of comparing the snapshot's data hash with the members of the running cluster.</summary>
+    /// <summary>
+    /// The result of comparing the hash of the snapshot's data with the data hashes that the running cluster's members report.
+    /// </summary>
     public EtcdSnapshotHashCheck HashCheck { get; init; }
 
     /// <summary>The result of starting a temporary etcd from the snapshot; null if this test was not run.</summary>

@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>The result of comparing a snapshot's data hash with the members of a running cluster.</summary>
+/// <summary>The result of comparing the hash of a snapshot's data with the data hashes that the running members report.</summary>
 public enum EtcdSnapshotHashCheck
 {
     /// <summary>The snapshot was not compared with the cluster, because no comparison was requested.</summary>

@@ -25,8 +25,8 @@ public sealed record EtcdCaProbe : ICompactJson
     public required string Url { get; init; }
 
     /// <summary>
-    /// Which CA issued the client certificate of this test connection. True means the CA that remains after the CA rotation. False means
-    /// the CA that is being removed.
+    /// Shows which CA issued the client certificate for a test connection during a CA rotation. True if the issuer is the CA that remains
+    /// after the rotation. False if the issuer is the CA that the rotation removes.
     /// </summary>
     public required bool IsTargetCa { get; init; }
 

@@ -14,7 +14,7 @@ public enum EtcdCertificateState
     /// <summary>The CA certificate file contains more than one CA certificate, as it does during a CA rotation.</summary>
     MultipleCas,
 
-    /// <summary>Users other than root can read the key or write to the certificate.</summary>
+    /// <summary>Users other than root can read the private key file or modify the certificate file.</summary>
     InsecurePermissions,
 
     /// <summary>The certificate expires soon.</summary>
@@ -38,7 +38,7 @@ public enum EtcdCertificateState
     /// <summary>The private key is missing, is unreadable, or does not match the certificate.</summary>
     KeyMismatch,
 
-    /// <summary>The certificate is not signed by the CA that it is used with.</summary>
+    /// <summary>The certificate was not signed by the CA that is used to verify it.</summary>
     WrongCa,
 
     /// <summary>The certificate has expired.</summary>

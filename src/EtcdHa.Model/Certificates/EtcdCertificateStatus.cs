@@ -75,10 +75,12 @@ public sealed record EtcdCertificateStatus : ICompactJson
     /// </summary>
     public int? DaysLeft { get; init; }
 
-    /// <summary>The key algorithm; null if kubeadm does not support the algorithm.</summary>
+    /// <summary>The algorithm of the certificate's key; null if kubeadm does not support that algorithm.</summary>
     public EtcdKeyAlgorithm? KeyAlgorithm { get; init; }
 
-    /// <summary>Subject alternative names in the certificate's order, DNS names and IP addresses.</summary>
+    /// <summary>
+    /// The certificate's subject alternative names (DNS names and IP addresses), in the order in which the certificate lists them.
+    /// </summary>
     public IReadOnlyList<string> SubjectAlternativeName { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>Extended key usages: <c>serverAuth</c>, <c>clientAuth</c>, others by their object identifier.</summary>
@@ -121,7 +123,7 @@ public sealed record EtcdCertificateStatus : ICompactJson
     };
 
     /// <summary>
-    /// Returns the certificate's path followed by its problems. If there are no problems, the certificate's name follows the path.
+    /// Returns <c>path: problems</c> for a certificate that has problems, and <c>path: name</c> for a certificate that has none.
     /// </summary>
     public override string ToString() => $"{Path}: {(Findings.Count == 0 ? Name : string.Join("; ", Findings))}";
 }

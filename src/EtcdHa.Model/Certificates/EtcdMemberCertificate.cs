@@ -9,7 +9,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdMemberCertificate : EtcdCertificate
 {
-    /// <summary>Creates an object that combines a certificate with the member that it belongs to.</summary>
+    /// <summary>Creates a copy of a certificate's properties, and adds the member that the certificate belongs to.</summary>
     [SetsRequiredMembers]
     public EtcdMemberCertificate(EtcdCertificate certificate, EtcdTopology topology, EtcdMember member, string stagingPath)
         : base(certificate) => (Topology, Member, StagingPath) = (topology, member, stagingPath);

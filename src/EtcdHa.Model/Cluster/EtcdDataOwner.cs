@@ -22,8 +22,8 @@ public enum EtcdDataOwner
     AnotherCluster,
 
     /// <summary>
-    /// It is unknown which member the etcd data directory belongs to. Either the write-ahead log is unreadable, or the topology's
-    /// initial-cluster-token has not been generated yet.
+    /// EtcdHa cannot determine which member the etcd data directory belongs to. Either the write-ahead log is unreadable, or the expected
+    /// member ID cannot be computed because the topology has no initial-cluster-token yet.
     /// </summary>
     Unknown,
 }

@@ -48,7 +48,7 @@ public sealed record EtcdQuorum : ICompactJson
     /// <summary>The name of the leader; null if there is no leader or no member reported one.</summary>
     public string? Leader => Members.FirstOrDefault(m => m.IsLeader)?.Name;
 
-    /// <summary>Descriptions of the cluster's problems; empty if all members are healthy and agree with each other.</summary>
+    /// <summary>Descriptions of the cluster's problems, such as unhealthy members; empty if no problem was found.</summary>
     public IReadOnlyList<string> Problems { get; init => field = IndexedList.Of(value); } = IndexedList.Empty<string>();
 
     /// <summary>The quorum status in one sentence.</summary>

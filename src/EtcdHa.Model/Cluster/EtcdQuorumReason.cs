@@ -6,7 +6,7 @@ public enum EtcdQuorumReason
     /// <summary>The action is allowed, because enough other members are healthy to keep the quorum.</summary>
     EnoughHealthyMembers,
 
-    /// <summary>The action on the member is allowed, because etcd is not running on any host.</summary>
+    /// <summary>The quorum guard allows the action on the member, because etcd is not running on any host.</summary>
     ClusterNotRunning,
 
     /// <summary>The action on the member is allowed, because the member has no vote: it is a learner or is not in the cluster.</summary>
@@ -15,7 +15,7 @@ public enum EtcdQuorumReason
     /// <summary>The action on the member is allowed, because the cluster has already lost its quorum.</summary>
     QuorumAlreadyLost,
 
-    /// <summary>The action is denied, because too few of the other members would be healthy.</summary>
+    /// <summary>The quorum guard denies the action on the member, because too few of the other members would be healthy.</summary>
     TooFewHealthyMembers,
 
     /// <summary>The action on the member is blocked, because etcd's member list could not be read from any member.</summary>

@@ -9,7 +9,7 @@ public sealed record EtcdExternalConfig : ICompactJson
     /// <summary>The absolute path of the file that the kubeadm configuration was saved to; null if no output file was requested.</summary>
     public string? Path { get; init; }
 
-    /// <summary>kubeadm API version, such as <c>v1beta4</c>.</summary>
+    /// <summary>The kubeadm API version of the generated configuration, such as <c>v1beta4</c>.</summary>
     public required string ApiVersion { get; init; }
 
     /// <summary>The members' client URLs.</summary>

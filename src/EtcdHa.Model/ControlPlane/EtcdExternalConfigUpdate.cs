@@ -16,8 +16,7 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     public required string HostName { get; init; }
 
     /// <summary>
-    /// Identifies the control plane configuration whose etcd endpoints were updated, such as the API server's manifest or kubeadm's
-    /// ClusterConfiguration.
+    /// Specifies where the etcd endpoints were updated, for example in the API server's manifest or in kubeadm's ClusterConfiguration.
     /// </summary>
     public required EtcdExternalSource Source { get; init; }
 
@@ -27,14 +26,18 @@ public sealed record EtcdExternalConfigUpdate : ICompactJson
     /// <summary>The etcd endpoints that the control plane is configured with after the update.</summary>
     public required IReadOnlyList<string> Endpoints { get; init => field = IndexedList.Of(value); }
 
-    /// <summary>The overall change that updating the etcd endpoints made, combined from all entries in <see cref="Steps"/>.</summary>
+    /// <summary>
+    /// The overall result of updating the control plane's etcd endpoints, such as Updated or Unchanged. The value summarizes the individual
+    /// actions in <see cref="Steps"/>.
+    /// </summary>
     public required EtcdChange Status { get; init; }
 
     /// <summary>The individual actions that were run to update the etcd endpoints, such as writing a file, in execution order.</summary>
     public required IReadOnlyList<EtcdStepResult> Steps { get; init => field = IndexedList.Of(value); }
 
     /// <summary>
-    /// How long the update of the etcd endpoints took, from connecting to the control plane host until its last response.
+    /// The time that it took to update the etcd endpoints. It is measured from the opening of the SSH connection to the last response from
+    /// the control plane host.
     /// </summary>
     public required TimeSpan Duration { get; init; }
 

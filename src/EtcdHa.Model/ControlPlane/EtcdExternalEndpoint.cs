@@ -1,9 +1,9 @@
 namespace EtcdHa;
 
 /// <summary>
-/// One row of a report that compares the etcd endpoints of a Kubernetes control plane with the topology's members. A row describes either
-/// an endpoint in the control plane's configuration, or a member that is missing from that configuration. A row has no <c>Member</c>
-/// property. If you pipe a row to another cmdlet, that cmdlet therefore works on the whole cluster, not on one member.
+/// One result of comparing the etcd endpoints of a Kubernetes control plane with the topology's members. The object describes either a
+/// configured endpoint, or a member that is missing from the configuration. The object has no <c>Member</c> property, so piping it to
+/// another cmdlet selects the whole cluster instead of one member.
 /// </summary>
 public sealed record EtcdExternalEndpoint : ICompactJson
 {
@@ -19,15 +19,15 @@ public sealed record EtcdExternalEndpoint : ICompactJson
     public required EtcdExternalSource Source { get; init; }
 
     /// <summary>
-    /// An etcd URL from the Kubernetes control plane's configuration. If this object instead describes an etcd member that is missing from
-    /// that configuration, the value is the missing member's client URL.
+    /// The etcd URL that is configured in the Kubernetes control plane. If this object reports an etcd member that is missing from the
+    /// control plane's configuration, the value is that member's client URL.
     /// </summary>
     public required string Endpoint { get; init; }
 
     /// <summary>The member that the endpoint belongs to; null if it matches no member of the topology.</summary>
     public EtcdMember? EndpointMember { get; init; }
 
-    /// <summary>Whether the configured etcd endpoint matches a member of the topology, and if not, how it differs.</summary>
+    /// <summary>The result of comparing the control plane's etcd endpoint with the members of the topology.</summary>
     public EtcdExternalState State { get; init; }
 
     /// <summary>Returns the endpoint and its state.</summary>

@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>A place where a control plane's etcd endpoints are configured.</summary>
+/// <summary>Specifies where a control plane's list of etcd endpoints was read from, such as the API server's manifest.</summary>
 public enum EtcdExternalSource
 {
     /// <summary>The etcd endpoints come from the API server's static pod manifest.</summary>

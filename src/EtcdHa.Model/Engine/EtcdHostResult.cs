@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>The result of changing the host of one member.</summary>
+/// <summary>The base type of the objects that report what a cmdlet changed on one member's host.</summary>
 public abstract record EtcdHostResult : EtcdMemberResult
 {
     /// <summary>The SSH target of the member's host.</summary>

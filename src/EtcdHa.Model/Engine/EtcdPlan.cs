@@ -8,7 +8,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdPlan : ICompactJson
 {
-    // Keep the following properties in order: a plan file lists them in the order in which they are declared here.
+    // Do not reorder the following properties. Their order here determines the order of the fields in a saved plan file.
 
     /// <summary>The time, in UTC, at which the hosts were inspected to create this plan.</summary>
     public required DateTimeOffset CreatedAt { get; init; }

@@ -23,8 +23,8 @@ public sealed record EtcdPlanState : ICompactJson
     public string? Unit { get; init; }
 
     /// <summary>
-    /// Returns the unit state, owner, mode and hash in one line, omitting null values. An example is
-    /// <c>root:root 0600 sha256 1f2e3d4c5b6a</c>.
+    /// Returns a one-line summary, such as <c>root:root 0600 sha256 1f2e3d4c5b6a</c>. The summary shows the state of a systemd unit, or the
+    /// owner, mode and hash of a path. Null values are omitted.
     /// </summary>
     public override string ToString()
     {

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The outcome of a plan step.</summary>
 public enum EtcdPlanStepOutcome
 {
-    /// <summary>The plan step was completed now, not by an earlier execution of the same plan.</summary>
+    /// <summary>The current execution of the plan completed the step.</summary>
     Done,
 
     /// <summary>An earlier execution of the same plan already completed the step.</summary>

@@ -6,16 +6,21 @@ public sealed record EtcdRunJournalStep : ICompactJson
     /// <summary>A description of what the cmdlet did on the host, such as <c>place files</c>.</summary>
     public required string Action { get; init; }
 
-    /// <summary>The name under which the cmdlet connected to the host.</summary>
+    /// <summary>The name that the cmdlet used to connect to the host over SSH.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>When this action on the host started. The time comes from the clock of the machine that stores the journal.</summary>
+    /// <summary>
+    /// The time at which the cmdlet started this action on the host. The time is taken from the clock of the machine on which the journal
+    /// is stored.
+    /// </summary>
     public required DateTimeOffset StartedAt { get; init; }
 
-    /// <summary>When this action on the host finished; null if the journal does not record its end.</summary>
+    /// <summary>
+    /// The time at which the cmdlet finished this action on the host. Null if the journal has no end time for the action.
+    /// </summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Whether the journal records that this action on the host finished successfully.</summary>
+    /// <summary>Whether the cmdlet completed this action on the host successfully, according to the journal.</summary>
     public bool Succeeded { get; init; }
 
     /// <summary>Returns a summary, such as <c>place files on ubuntu@10.0.0.6</c>.</summary>

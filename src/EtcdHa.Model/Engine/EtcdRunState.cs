@@ -10,7 +10,8 @@ public enum EtcdRunState
     Completed,
 
     /// <summary>
-    /// The command exited before its work was complete. Either an action failed, or the command ended between two actions.
+    /// The command exited before its work was complete. Either one of its actions on a host failed, or the command exited after one action
+    /// and before starting the next.
     /// </summary>
     Failed,
 

@@ -102,8 +102,8 @@ public sealed class EtcdLockException(Exception? cause, EtcdError errorId, param
     public EtcdLockException(EtcdError errorId, params object?[] arguments) : this(null, errorId, arguments) { }
 
     /// <summary>
-    /// The journal entry of the other EtcdHa command, which holds the lock on the host or staging folder. Null if that lock has since been
-    /// released.
+    /// The journal entry of the EtcdHa command that holds the lock and so caused this error. Null if that command has released the lock in
+    /// the meantime.
     /// </summary>
     public EtcdRunJournal? Holder { get; init; }
 }

@@ -9,7 +9,7 @@ public enum EtcdContainerRuntime
     /// <summary>CRI-O.</summary>
     CriO,
 
-    /// <summary>Docker Engine behind cri-dockerd.</summary>
+    /// <summary>Docker Engine, which the kubelet reaches through the CRI adapter cri-dockerd.</summary>
     CriDockerd,
 
     /// <summary>Docker Engine through the kubelet's built-in dockershim, which was removed in kubelet 1.24.</summary>

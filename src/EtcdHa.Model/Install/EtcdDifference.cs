@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>One difference between a topology and the files or processes on its hosts.</summary>
 public sealed record EtcdDifference : EtcdMemberResult
 {
-    /// <summary>The SSH target of the host that differs from the topology.</summary>
+    /// <summary>The SSH target (user@host) of the host on which this difference from the topology was found.</summary>
     public required string HostName { get; init; }
 
     /// <summary>The way in which the host differs from the topology, such as a wrong file mode.</summary>

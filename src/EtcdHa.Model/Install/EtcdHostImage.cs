@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>The etcd image on one host.</summary>
+/// <summary>The result of pulling the etcd image on one host.</summary>
 public sealed record EtcdHostImage : EtcdHostResult
 {
     /// <summary>The name and tag of the etcd container image, such as <c>registry.k8s.io/etcd:3.6.8-0</c>.</summary>

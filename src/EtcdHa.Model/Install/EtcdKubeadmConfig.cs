@@ -3,7 +3,10 @@ namespace EtcdHa;
 /// <summary>One member's kubeadm configuration in the staging folder.</summary>
 public sealed record EtcdKubeadmConfig : EtcdMemberResult
 {
-    /// <summary>The absolute path of the file, <c>&lt;staging&gt;/&lt;member&gt;/kubeadmcfg.yaml</c>.</summary>
+    /// <summary>
+    /// The absolute path of the member's kubeadm configuration file in the staging folder:
+    /// <c>&lt;staging&gt;/&lt;member&gt;/kubeadmcfg.yaml</c>.
+    /// </summary>
     public required string Path { get; init; }
 
     /// <summary>kubeadm API version, such as <c>v1beta4</c>.</summary>

@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The kubelet of one host, configured to run static pods without a control plane.</summary>
 public sealed record EtcdKubeletService : EtcdHostResult
 {
-    /// <summary>The systemd drop-in that starts the kubelet.</summary>
+    /// <summary>The path of the systemd drop-in file that defines how the kubelet is started.</summary>
     public required string DropInPath { get; init; }
 
     /// <summary>
@@ -12,7 +12,7 @@ public sealed record EtcdKubeletService : EtcdHostResult
     /// </summary>
     public required string? ConfigPath { get; init; }
 
-    /// <summary>The folder of manifests the kubelet watches.</summary>
+    /// <summary>The path of the folder in which the kubelet looks for static pod manifests.</summary>
     public required string ManifestDirectory { get; init; }
 
     /// <summary>The version that <c>kubelet --version</c> reports, such as <c>v1.33.13</c>; null if unknown.</summary>
@@ -25,7 +25,8 @@ public sealed record EtcdKubeletService : EtcdHostResult
     public EtcdContainerRuntime? ContainerRuntime { get; init; }
 
     /// <summary>
-    /// The container runtime endpoint that the kubelet is configured with, <c>unix://…</c>; null if none is configured (dockershim).
+    /// The <c>unix://</c> URL of the container runtime socket that the kubelet is configured with. Null if no socket is configured, as when
+    /// the kubelet uses dockershim.
     /// </summary>
     public string? ContainerRuntimeEndpoint { get; init; }
 

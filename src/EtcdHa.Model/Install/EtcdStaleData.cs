@@ -6,8 +6,8 @@ namespace EtcdHa;
 public enum EtcdStaleData
 {
     /// <summary>
-    /// Fail if a host has an existing etcd data directory, unless the data certainly belongs to the member being installed. The error
-    /// identifies the member and cluster that the data belongs to.
+    /// Report an error if the host already has an etcd data directory, unless EtcdHa can confirm that the data belongs to the member being
+    /// installed. The error message identifies the member and cluster that the data belongs to.
     /// </summary>
     Refuse,
 

@@ -3,7 +3,9 @@ namespace EtcdHa;
 /// <summary>One member's static pod manifest in the staging folder.</summary>
 public sealed record EtcdStaticPodManifest : EtcdMemberResult
 {
-    /// <summary>The absolute path of the file, <c>&lt;staging&gt;/&lt;member&gt;/etcd.yaml</c>.</summary>
+    /// <summary>
+    /// The absolute path of the member's static pod manifest in the staging folder: <c>&lt;staging&gt;/&lt;member&gt;/etcd.yaml</c>.
+    /// </summary>
     public required string Path { get; init; }
 
     /// <summary>The etcd image in the manifest.</summary>

@@ -1,6 +1,9 @@
 namespace EtcdHa;
 
-/// <summary>The result of comparing a member's data with the other members, using the hash of all keys at one revision.</summary>
+/// <summary>
+/// The result of comparing one member's data with the other members' data. The comparison uses each member's hash of all its etcd keys at
+/// the same revision.
+/// </summary>
 public sealed record EtcdDataComparison : ICompactJson
 {
     /// <summary>The topology of the cluster whose members' data was compared.</summary>

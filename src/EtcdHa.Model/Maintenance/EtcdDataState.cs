@@ -1,6 +1,6 @@
 namespace EtcdHa;
 
-/// <summary>The result of comparing a member's data with the other members.</summary>
+/// <summary>The result of comparing one member's data with the data of the other members.</summary>
 public enum EtcdDataState
 {
     /// <summary>The member has the same data as all or most of the other members.</summary>

@@ -15,7 +15,10 @@ public sealed record EtcdDefragmentation : EtcdMemberResult
     /// <summary>The size of the database file in bytes after defragmentation.</summary>
     public required long SizeAfter { get; init; }
 
-    /// <summary>The bytes in use before defragmentation; null for etcd 3.3 and earlier, which do not report this value.</summary>
+    /// <summary>
+    /// The number of bytes that were in use in etcd's database file before defragmentation. Null for etcd 3.3 and earlier, which do not
+    /// report this value.
+    /// </summary>
     public long? InUse { get; init; }
 
     /// <summary>The database quota, above which etcd rejects writes; null if there is no quota or it is unknown.</summary>

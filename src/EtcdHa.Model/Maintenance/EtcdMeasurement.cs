@@ -7,8 +7,8 @@ public sealed record EtcdMeasurement : EtcdMemberResult
     public required EtcdMetric Metric { get; init; }
 
     /// <summary>
-    /// The peer member to which this member's round-trip time was measured; empty if the metric is not a round-trip time. The value is the
-    /// peer's name, or the peer's member ID if the peer's own metrics were not read.
+    /// For a round-trip time metric, the other member to which the time was measured. Empty for all other metrics. The value is normally
+    /// that member's name. If EtcdHa did not read that member's metrics, the value is the member's ID instead.
     /// </summary>
     public string Peer { get; init; } = "";
 

@@ -5,7 +5,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdMembershipChange : EtcdMemberResult
 {
-    /// <summary>The change that was made to the member.</summary>
+    /// <summary>The kind of membership change that the cmdlet made to the member.</summary>
     public required EtcdMembershipStatus Status { get; init; }
 
     /// <summary>The member ID in lower-case hex. etcd never reuses the ID of a removed member.</summary>

@@ -13,7 +13,8 @@ public enum EtcdCheckSeverity
     Information,
 
     /// <summary>
-    /// The cluster can be installed, but the finding may cause problems later, or must be fixed by a later step of the installation.
+    /// The preflight check found a problem that does not prevent installing the cluster. The problem may cause trouble later, or a later
+    /// installation step has to fix it.
     /// </summary>
     Warning,
 

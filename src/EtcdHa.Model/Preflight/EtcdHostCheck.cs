@@ -3,7 +3,7 @@ namespace EtcdHa;
 /// <summary>The result of one preflight check on one host.</summary>
 public sealed record EtcdHostCheck : EtcdMemberResult
 {
-    /// <summary>The SSH target through which the host was checked.</summary>
+    /// <summary>The SSH target (user@host) of the host that was checked.</summary>
     public required string HostName { get; init; }
 
     /// <summary>The preflight check that produced this result.</summary>
@@ -34,8 +34,8 @@ public sealed record EtcdHostCheck : EtcdMemberResult
     public object? Value { get; init; }
 
     /// <summary>
-    /// Whether installing the cluster fixes the problem that the preflight check found. An installation fixes such a problem by replacing
-    /// the files that differ from the desired state.
+    /// Whether the problem that this preflight check found will be fixed automatically when the cluster is installed. The installation
+    /// fixes such a problem by replacing the files that differ from the desired state.
     /// </summary>
     public bool IsFixedByInstall { get; init; }
 

@@ -62,7 +62,7 @@ public enum EtcdHostCheckKind
     /// <summary>Checks that the host can connect to a port on another member's host.</summary>
     Reachability,
 
-    /// <summary>Checks that the host has no etcd other than this member.</summary>
+    /// <summary>Checks that the host does not have another etcd besides this member's etcd.</summary>
     OtherEtcd,
 
     /// <summary>Checks that the host has enough free disk space and inodes.</summary>
@@ -93,8 +93,8 @@ public enum EtcdHostCheckKind
     ManifestFolder,
 
     /// <summary>
-    /// Marks a summary row instead of a single preflight check. The row replaces all checks that passed on a host, and its Value property
-    /// is the number of those checks.
+    /// Not a check, but a summary of all preflight checks that passed on one host. The Value property of the summary contains the number of
+    /// those checks.
     /// </summary>
     Summary,
 }

@@ -1,8 +1,8 @@
 namespace EtcdHa;
 
 /// <summary>
-/// The kubelet options of the hosts. A null property uses its default. In a member's options, a null property inherits the topology's
-/// value.
+/// The kubelet options of a topology or of one member. If a member's option is null, the topology's option is used. If the topology's
+/// option is also null, the default is used.
 /// </summary>
 public sealed record EtcdKubeletOptions : ICompactJson
 {

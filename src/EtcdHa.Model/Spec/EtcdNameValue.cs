@@ -29,7 +29,7 @@ public sealed record EtcdNameValue : ICompactJson
     /// <summary>The name of the etcd flag, without leading dashes, or the name of the environment variable.</summary>
     public string Name { get; }
 
-    /// <summary>The value; may be empty.</summary>
+    /// <summary>The value of the etcd flag or environment variable. The value may be empty.</summary>
     public string Value { get; }
 
     /// <summary>Returns <c>name=value</c>.</summary>

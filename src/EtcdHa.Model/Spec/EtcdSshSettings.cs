@@ -5,7 +5,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdSshSettings : EtcdSshOptions
 {
-    /// <summary>Creates empty settings, so that OpenSSH's configuration applies.</summary>
+    /// <summary>Creates SSH settings in which no option is set. All options then come from ssh_config or from OpenSSH's defaults.</summary>
     public EtcdSshSettings()
     {
     }
@@ -17,7 +17,7 @@ public sealed record EtcdSshSettings : EtcdSshOptions
     {
     }
 
-    /// <summary>Returns the settings that have a value, such as <c>UserName=ubuntu; JumpHost=bastion</c>.</summary>
+    /// <summary>Returns the SSH settings that are set, as a text such as <c>UserName=ubuntu; JumpHost=bastion</c>.</summary>
     public override string ToString() => string.Join("; ", typeof(EtcdSshOptions).GetProperties()
         .Select(property => (property.Name, Value: property.GetValue(this)))
         .Where(setting => setting.Value is not null).Select(setting => $"{setting.Name}={setting.Value}"));

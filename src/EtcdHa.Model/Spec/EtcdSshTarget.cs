@@ -10,7 +10,7 @@ namespace EtcdHa;
 /// </summary>
 public sealed record EtcdSshTarget : EtcdSshOptions
 {
-    /// <summary>The port sshd listens on when none is given.</summary>
+    /// <summary>The SSH port that is used if no port is specified.</summary>
     public const int DefaultPort = 22;
 
     /// <summary>Creates an SSH target for a host.</summary>

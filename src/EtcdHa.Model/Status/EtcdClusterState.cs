@@ -21,7 +21,10 @@ public enum EtcdClusterState
     /// </summary>
     AtRisk,
 
-    /// <summary>The quorum state could not be determined, the check timed out, or a different cluster responded.</summary>
+    /// <summary>
+    /// The cluster's state is unknown. EtcdHa could not determine whether the cluster has a quorum, the status check timed out, or the
+    /// response came from a different etcd cluster.
+    /// </summary>
     Unknown,
 
     /// <summary>

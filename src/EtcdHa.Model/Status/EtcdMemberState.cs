@@ -1,15 +1,21 @@
 namespace EtcdHa;
 
-/// <summary>The state of a member of a cluster or topology. Each problem state has a cmdlet that fixes it.</summary>
+/// <summary>
+/// The state of an etcd member, such as healthy, stopped or down. For each state that indicates a problem, EtcdHa has a cmdlet that fixes
+/// the problem.
+/// </summary>
 public enum EtcdMemberState
 {
     /// <summary>The member could not be queried.</summary>
     Unknown,
 
-    /// <summary>The member votes and answers linearizable reads.</summary>
+    /// <summary>The member is a voting member and answers linearizable reads.</summary>
     Healthy,
 
-    /// <summary>The join is incomplete: the member is a learner that is catching up or has not been promoted.</summary>
+    /// <summary>
+    /// The member has not finished joining the cluster. It is a learner that is still copying the cluster's data, or that has not yet been
+    /// promoted to a voter.
+    /// </summary>
     CatchingUp,
 
     /// <summary>Stop-EtcdMember stopped the member. Its data is still on the host.</summary>
@@ -21,7 +27,7 @@ public enum EtcdMemberState
     NotStarted,
 
     /// <summary>
-    /// The member has not finished joining the cluster: its host tries to start etcd, but etcd has never started successfully.
+    /// The member has not finished joining the cluster. Its host is configured to run etcd, but etcd has never started successfully.
     /// </summary>
     JoinFailed,
 

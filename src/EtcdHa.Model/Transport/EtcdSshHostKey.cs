@@ -9,10 +9,13 @@ public enum EtcdSshHostKeyStatus
     /// </summary>
     Known,
 
-    /// <summary>known_hosts has no key of this type for the host, or the CA of the host certificate is not trusted for the host.</summary>
+    /// <summary>
+    /// The host key is unknown: known_hosts lists no key of the same type for the host. For an SSH host certificate, this status means that
+    /// known_hosts does not trust the certificate's CA for the host.
+    /// </summary>
     Unknown,
 
-    /// <summary>known_hosts has a different key of this type for the host.</summary>
+    /// <summary>The host key has changed: known_hosts lists a different key of the same type for the host.</summary>
     Changed,
 
     /// <summary>known_hosts marks the key, or the CA of the host certificate, as revoked.</summary>
@@ -34,7 +37,7 @@ public sealed record EtcdSshHostKey : ICompactJson
     /// <summary>The IP address or DNS name of the host that presented the key.</summary>
     public required string HostName { get; init; }
 
-    /// <summary>sshd's port.</summary>
+    /// <summary>The SSH port of the host that presented the key.</summary>
     public required int Port { get; init; }
 
     /// <summary>

@@ -9,15 +9,17 @@ public enum EtcdUpgradeCheckKind
     /// </summary>
     UpgradePath,
 
-    /// <summary>Whether all members are healthy and agree with each other, and no alarm is active.</summary>
+    /// <summary>
+    /// Checks, before an etcd upgrade, that all members are healthy and agree with each other, and that no alarm is active.
+    /// </summary>
     Health,
 
     /// <summary>Whether all members run the same etcd version. Mixed versions mean that an upgrade is in progress.</summary>
     Version,
 
     /// <summary>
-    /// Checks whether the new etcd version accepts the etcd arguments in the topology, and reports arguments that have a different name in
-    /// that version.
+    /// Checks whether the new etcd version accepts the etcd arguments in the topology. Also reports arguments that were renamed in the new
+    /// version.
     /// </summary>
     Arguments,
 
@@ -35,6 +37,6 @@ public enum EtcdUpgradeCheckKind
     /// <summary>Reports any advisories that the etcd maintainers have published for the new etcd version.</summary>
     Advisory,
 
-    /// <summary>Reports the last point during the etcd upgrade at which a rollback to the old version is still possible.</summary>
+    /// <summary>Reports up to which step the etcd upgrade can still be rolled back to the old version.</summary>
     Rollback,
 }

@@ -239,8 +239,8 @@ internal sealed class PipelinePump(AsyncCmdlet cmdlet, CancellationTokenSource w
         }
         catch (OperationCanceledException e)
         {
-            // The user did not cancel the command, so an internal timeout caused this exception. Report the timeout as an error. Without an
-            // error, the command would appear to have succeeded.
+            // The cmdlet's work was cancelled, but not by the user, so the cause is an internal timeout. Report the timeout as an error, so
+            // that the cmdlet does not appear to have succeeded.
             cmdlet.Terminate(ErrorRecords.From(new TimeoutException(e.Message, e), null));
         }
         catch (Exception e)

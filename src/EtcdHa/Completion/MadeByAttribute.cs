@@ -52,8 +52,8 @@ public sealed class MadeByAttribute(Type cmdlet) : ArgumentTransformationAttribu
     internal static ArgumentTransformationMetadataException Refusal(Exception cause) => new(
         cause is EtcdHaException { RecommendedAction: { } action } ? $"{cause.Message.TrimEnd('.')}. {action}" : cause.Message, cause);
 
-    // Checks whether a cmdlet parameter is mandatory but missing from the user's hashtable. Without this check, PowerShell would prompt for
-    // the missing value.
+    // Checks whether a hashtable of cmdlet arguments lacks a value for a mandatory parameter. Without this check, PowerShell would prompt
+    // for the missing value when the cmdlet is called.
     private static bool IsMissing(PropertyInfo parameter, IDictionary given)
     {
         string[] names = [parameter.Name, .. parameter.GetCustomAttribute<AliasAttribute>()?.AliasNames ?? []];

@@ -11,9 +11,9 @@ namespace EtcdHa.Completion;
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class MemberRowsAttribute : ArgumentTransformationAttribute
 {
-    // Maps a placeholder member to the validation error of an invalid input row, such as a CSV row. PowerShell silently skips piped input
-    // that it cannot convert, so the member in an invalid row would be lost unnoticed. To prevent that loss, an invalid row is converted to
-    // a placeholder member. The cmdlet later passes the placeholder to RefusalOf to get the row's error.
+    // Stores the validation errors of invalid input rows, such as CSV rows. A row cannot simply fail to convert to a member, because
+    // PowerShell silently skips piped input that it cannot convert. Each invalid row is therefore converted to a placeholder member, which
+    // is the key in this table. The cmdlet later calls RefusalOf with the placeholder to get the row's error.
     private static readonly ConditionalWeakTable<EtcdMember, Exception> Refused = [];
 
     /// <summary>

@@ -4,7 +4,7 @@ using EtcdHa.Core.Transport.Ssh.Config;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Completes the host names that are defined in <c>~/.ssh/config</c>.</summary>
+/// <summary>Provides tab completion for the host names that are defined in <c>~/.ssh/config</c>.</summary>
 public class SshHostCompleter : ValueCompleter
 {
     private protected override IEnumerable<(string Value, string Tip)> Values(IDictionary bound, CommandAst command)

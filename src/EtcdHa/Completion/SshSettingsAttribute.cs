@@ -3,8 +3,10 @@ using EtcdHa.Commands;
 
 namespace EtcdHa.Completion;
 
-/// <summary>Lets a parameter of <see cref="EtcdSshSettings"/> also take a hashtable of New-EtcdSshTarget's parameters, <c>@{ UserName =
-/// 'ubuntu'; IdentityFile = '~/.ssh/etcd' }</c>.</summary>
+/// <summary>
+/// Lets a cmdlet parameter of type <see cref="EtcdSshSettings"/> also accept a hashtable. The keys are parameter names of
+/// New-EtcdSshTarget, as in <c>@{ UserName = 'ubuntu'; IdentityFile = '~/.ssh/etcd' }</c>.
+/// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
 {
@@ -20,8 +22,8 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
             return inputData;
         }
 
-        // Validate the hashtable by passing it to New-EtcdSshTarget. That cmdlet requires a host name, but these SSH settings apply to
-        // several hosts and have none, so add a placeholder name.
+        // Validate the hashtable of SSH settings by passing it to New-EtcdSshTarget. Add a placeholder host name, because that cmdlet
+        // requires one. The settings have no host name of their own, because they apply to several hosts.
         var parameters = new Hashtable(given) { [nameof(NewEtcdSshTargetCommand.HostName)] = "host" };
         var target = (EtcdSshTarget)MadeByAttribute.Create(typeof(NewEtcdSshTargetCommand), parameters);
         (string Name, object? Value)[] own =
@@ -32,8 +34,8 @@ public sealed class SshSettingsAttribute : ArgumentTransformationAttribute
         ];
         return own.FirstOrDefault(o => o.Value is not null) is { Name: { } name }
             ? throw new ArgumentTransformationMetadataException(
-                $"{name} cannot be set for a whole topology. Set it in a member's SshTarget. A password or passphrase can also be "
-                    + "passed to each cmdlet that connects to the hosts.")
+                $"{name} cannot be set for a whole topology. Set it in a member's SshTarget. For a password or passphrase, you can "
+                + "instead pass the value to each cmdlet that connects to the hosts.")
             : new EtcdSshSettings(target);
     }
 }

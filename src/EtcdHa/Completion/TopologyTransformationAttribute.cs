@@ -21,8 +21,9 @@ public sealed class TopologyTransformationAttribute : ArgumentTransformationAttr
     public bool SharesPosition { get; set; }
 
     /// <summary>
-    /// Whether the cmdlet's first positional argument can be either a topology file to read or a YAML file to write. Both kinds of file end
-    /// in .yaml. If this property is true, the argument therefore counts as a topology file only if the file contains a topology.
+    /// Whether the cmdlet's first positional argument can be either a topology file to read or a YAML output file to write. The file
+    /// extension cannot distinguish the two, because both end in .yaml. If this property is true, the argument is treated as a topology
+    /// file only if the file contains a topology.
     /// </summary>
     public bool OtherIsYamlFile { get; set; }
 

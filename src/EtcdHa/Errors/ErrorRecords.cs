@@ -7,12 +7,15 @@ namespace EtcdHa.Errors;
 /// <summary>Creates all ErrorRecords of the module.</summary>
 internal static class ErrorRecords
 {
-    /// <summary>The error ID for an exception that EtcdHa does not define, which indicates a bug or a problem on the workstation.</summary>
+    /// <summary>
+    /// The error ID for an exception that is not one of EtcdHa's own exception types. Such an exception indicates a bug or a problem on the
+    /// workstation.
+    /// </summary>
     public const string UnexpectedErrorId = EtcdOperationError.Unexpected;
 
     /// <summary>
-    /// Maps the IDs of file, folder and plan errors to PowerShell error categories. Other errors get their category from their exception
-    /// type.
+    /// The PowerShell error category for each error ID that concerns a file, a folder or a plan. For all other error IDs, the exception
+    /// type determines the category.
     /// </summary>
     internal static readonly IReadOnlyDictionary<EtcdError, ErrorCategory> Categories =
         new Dictionary<EtcdError, ErrorCategory>
@@ -77,9 +80,9 @@ internal static class ErrorRecords
 
         if (exception is ProcedureFailedException failed)
         {
-            // An operation can fail with several errors, but only one ErrorRecord is created. The record gets the exception type and error
-            // ID of the first error, so that scripts can catch that type. The record's message lists all errors and the changes that were
-            // made.
+            // Create a single ErrorRecord even if the operation failed with several errors. The record has the exception type and error ID
+            // of the first error, so that scripts can catch that error. The record's message lists all errors, and any changes that the
+            // operation made before it failed.
             (failed.Cause.Error as EtcdHaException)?.Operation = failed.Operation;
             ErrorRecord record = From(failed.Cause.Error, failed.Cause.Member ?? target);
             string message = place is null ? failed.Message : $"{place}: {failed.Message}";

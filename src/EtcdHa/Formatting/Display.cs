@@ -16,23 +16,23 @@ public static class Display
     // table cell would wrongly suggest that the setting has no value.
     private const string Default = "default";
 
-    /// <summary>A duration in etcdctl's format, rounded to three or four digits: <c>12.1ms</c>, <c>1.23s</c>.</summary>
+    /// <summary>Formats a duration as etcdctl does, rounded to three or four digits, such as <c>12.1ms</c> or <c>1.23s</c>.</summary>
     public static string Took(TimeSpan time)
     {
         TimeSpan unit = time < TimeSpan.FromSeconds(1) ? TimeSpan.FromMicroseconds(100) : TimeSpan.FromMilliseconds(10);
         return EtcdHealthText.Duration(Math.Round(time / unit) * unit);
     }
 
-    /// <summary>A size in etcdctl's format, <c>20 kB</c>. Empty if unknown.</summary>
+    /// <summary>Formats a size as etcdctl does, such as <c>20 kB</c>. Returns an empty string for null.</summary>
     public static string Bytes(long? bytes) => bytes is { } known ? EtcdHealthText.Size(known) : "";
 
-    /// <summary>A date in UTC, <c>2027-11-23</c>. Empty if unknown.</summary>
+    /// <summary>Formats a date in UTC, such as <c>2027-11-23</c>. Returns an empty string for null.</summary>
     public static string Date(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture) ?? "";
 
-    /// <summary>A date and time in UTC, <c>2026-11-26 10:42:27Z</c>. Empty if unknown.</summary>
+    /// <summary>Formats a date and time in UTC, such as <c>2026-11-26 10:42:27Z</c>. Returns an empty string for null.</summary>
     public static string Moment(DateTimeOffset? time) => time?.UtcDateTime.ToString("u", CultureInfo.InvariantCulture) ?? "";
 
-    /// <summary>A duration in kubeadm's format: <c>8760h</c>.</summary>
+    /// <summary>Formats a duration as in a kubeadm configuration, such as <c>8760h</c>.</summary>
     public static string Duration(TimeSpan time) => GoDuration.Format(time);
 
     /// <summary>Returns the number of items in a collection, for display in a table.</summary>
@@ -100,13 +100,19 @@ public static class Display
     /// <summary>Joins all items of a list with commas for display. By default, PowerShell would show only the first four items.</summary>
     public static string Joined(IEnumerable? items) => string.Join(", ", items?.Cast<object>() ?? []);
 
-    /// <summary>kubeadm's name for an algorithm, <c>ECDSA-P256</c>. Empty if kubeadm does not support the algorithm.</summary>
+    /// <summary>
+    /// Returns kubeadm's name for a key algorithm, such as <c>ECDSA-P256</c>. Returns an empty string if kubeadm does not support the
+    /// algorithm.
+    /// </summary>
     public static string Algorithm(EtcdKeyAlgorithm? algorithm) => algorithm?.KubeadmName() ?? "";
 
-    /// <summary>The members with their addresses, <c>infra0=10.0.0.6, infra1=10.0.0.7</c>.</summary>
+    /// <summary>Formats the members' names and addresses, such as <c>infra0=10.0.0.6, infra1=10.0.0.7</c>.</summary>
     public static string Members(EtcdTopology topology) => Joined(topology.Members.Select(m => $"{m.Name}={m.Address}"));
 
-    /// <summary>The full name of the etcd image. Empty if the Kubernetes version is unknown.</summary>
+    /// <summary>
+    /// Returns the name and tag of the topology's etcd image. Returns an empty string if EtcdHa does not know the topology's Kubernetes
+    /// version.
+    /// </summary>
     public static string Image(EtcdTopology topology)
     {
         try
@@ -187,7 +193,7 @@ public static class Display
     /// <summary>Formats a plan for display, as a list of text lines.</summary>
     public static IReadOnlyList<string> Plan(EtcdPlan plan) => PlanText.Of(plan).Split('\n');
 
-    /// <summary>A one-line summary of the plan that an <see cref="EtcdRun"/> executed.</summary>
+    /// <summary>Returns a one-line summary of the plan that was executed.</summary>
     public static string Summary(EtcdRun run)
     {
         string summary = run.Plan.Summary;

@@ -10,7 +10,8 @@ namespace EtcdHa.Formatting;
 /// </summary>
 public static partial class TextViews
 {
-    // The maximum line length for a window of 100 columns. PowerShell wraps a line that fills the last column.
+    // The maximum length of an output line, chosen to fit a console window of 100 columns. The value is 99, because PowerShell wraps a line
+    // that reaches the last column.
     private const int Width = 99;
 
     /// <summary>Returns the lines that display a summary of a cluster's status.</summary>

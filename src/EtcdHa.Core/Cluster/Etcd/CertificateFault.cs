@@ -50,7 +50,8 @@ internal static class CertificateFault
     }
 
     /// <summary>
-    /// Returns the first problem of the client certificate, or null. Used only to explain why a server refused the certificate.
+    /// Describes the first problem that is found in the client certificate; null if there is none. The description is used only to explain
+    /// why a server refused the certificate.
     /// </summary>
     public static string? OfClient(EtcdClientCredentials credentials, DateTimeOffset now)
     {

@@ -14,7 +14,7 @@ internal static partial class ConnectionFault
     /// <summary>The error message that etcdctl prints for any timeout.</summary>
     public const string TooLate = "context deadline exceeded";
 
-    /// <summary>Describes a failed DNS lookup.</summary>
+    /// <summary>Returns the error text for a failed DNS lookup.</summary>
     public static string OfLookup(Exception error, string host) => error switch
     {
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData } => $"lookup {host}: no such host",
@@ -23,8 +23,8 @@ internal static partial class ConnectionFault
     };
 
     /// <summary>
-    /// Returns the error text for a failed TCP connection to an etcd member. If the error comes from an SSH tunnel, the error's own message
-    /// is returned unchanged.
+    /// Returns the error text for a failed TCP connection to an etcd member. If the connection failed in an SSH tunnel, this method returns
+    /// the message of the SSH exception unchanged.
     /// </summary>
     public static string OfDial(Exception error, string host, int port)
     {
@@ -37,7 +37,9 @@ internal static partial class ConnectionFault
         };
     }
 
-    /// <summary>True for the exceptions that a TLS handshake can throw on any operating system.</summary>
+    /// <summary>
+    /// Checks whether an exception has one of the types that a failed TLS handshake can throw. The types differ between operating systems.
+    /// </summary>
     public static bool IsTlsError(Exception error) => error is IOException or AuthenticationException or OperationCanceledException
         or Win32Exception or CryptographicException or NotSupportedException;
 
@@ -79,15 +81,15 @@ internal static partial class ConnectionFault
         { Alert: (>= TlsAlert.BadCertificate and <= TlsAlert.CertificateUnknown) or TlsAlert.UnknownCa or TlsAlert.AccessDenied }
             or { Alert: TlsAlert.CertificateRequired } => TlsFailure.CertificateRefused,
 
-        // In TLS 1.2, the handshake_failure alert has two meanings. If the alert arrives after the client has answered the server's hello,
-        // the client certificate is missing or was refused; TLS 1.2 has no dedicated alert for a missing certificate. If the alert arrives
-        // earlier, client and server have no cipher suite in common.
+        // In TLS 1.2, the meaning of the handshake_failure alert depends on when it arrives. Before the client has answered the ServerHello
+        // message, the alert means that client and server have no cipher suite in common. Afterwards, it means that the client certificate
+        // is missing or was refused. TLS 1.2 has no separate alert for a missing certificate.
         { Alert: TlsAlert.HandshakeFailure, HasClientAnswered: true } => TlsFailure.CertificateRefused,
         { Alert: not (null or TlsAlert.CloseNotify) } => TlsFailure.OtherAlert,
 
-        // The server sent an encrypted TLS alert, so the alert's reason cannot be read. The alert came after the client had sent its part
-        // of the handshake. At that point, the server has only the client certificate left to check, so report that the server refused that
-        // certificate.
+        // The server sent an encrypted TLS alert after the client had sent its part of the handshake. EtcdHa cannot read the reason in an
+        // encrypted alert. Assume that the server refused the client certificate, because the server has nothing else to check at that
+        // point.
         { EndsWithEncryptedAlert: true, HasClientAnswered: true } when error is not null => TlsFailure.CertificateRefused,
         _ when error is null || records.IsClosed || records.Alert == TlsAlert.CloseNotify
             => records.HasClientAnswered ? TlsFailure.ClosedAfterCertificate : TlsFailure.Closed,

@@ -232,9 +232,9 @@ internal sealed class EtcdHealthClient(TimeProvider? clock = null) : IEtcdHealth
     }
 
     /// <summary>
-    /// Requests a member's status while the member's health check runs. If the health check is still running shortly before its timeout,
-    /// this method requests the status again, because the first answer may be outdated. For example, a leader that has lost its followers
-    /// still reports itself as leader until an election timeout has passed.
+    /// Requests a member's status in parallel with the member's health check. If the health check is close to timing out, this method
+    /// requests the status a second time, because the first answer may be outdated by then. For example, a leader that has lost its
+    /// followers still reports itself as leader until an election timeout has passed.
     /// </summary>
     private static async Task<StatusResponse?> LatestStatusAsync(
         EtcdConnection connection, Task read, long start, TimeSpan timeout, CancellationToken cancellation)

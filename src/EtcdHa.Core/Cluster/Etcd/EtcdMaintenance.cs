@@ -49,12 +49,15 @@ internal static class EtcdMaintenance
             return true;
         });
 
-    /// <summary>Counts keys by their first two path segments, such as <c>/registry/events</c>. The largest count comes first.</summary>
+    /// <summary>
+    /// A request that groups etcd's keys by their first two path segments, such as <c>/registry/events</c>, and counts the keys in each
+    /// group. The largest group is returned first.
+    /// </summary>
     public static EtcdCall<IReadOnlyList<(string Prefix, long Keys)>> Prefixes { get; } = new(
         EtcdError.DatabaseSizeUnknown, "range", EtcdHealthClient.DefaultCommandTimeout, async (connection, limit) =>
         {
-            // The maximum number of distinct etcd key prefixes to count. Kubernetes uses only about 100. If a database has more than this
-            // maximum, its keys are not organized by prefix, and a count per prefix would not help.
+            // The maximum number of distinct etcd key prefixes for which keys are counted. Kubernetes uses only about 100 prefixes. If a
+            // database exceeds this maximum, its keys are not organized by prefix, so the counts would be useless.
             const int Most = 1000;
             List<(string Prefix, long Keys)> found = [];
             ByteString all = ByteString.CopyFrom(0);
@@ -65,8 +68,9 @@ internal static class EtcdMaintenance
                 int end = text.IndexOf('/', Math.Min(text.Length, text.IndexOf('/', Math.Min(text.Length, 1)) + 1));
                 string prefix = end > 0 ? text[..end] : text;
 
-                // Compute where the next search starts: just after all etcd keys under "prefix/". That position is "prefix0", because '0'
-                // sorts directly after '/'. For a key without a prefix, append a zero byte, which skips only that key.
+                // Compute the etcd key at which the search for the next prefix starts. To skip all keys under "prefix/", start at
+                // "prefix0", because '0' sorts directly after '/'. If the current key has no prefix, skip only that key, by appending a
+                // zero byte to it.
                 from = end > 0 ? ByteString.CopyFromUtf8(prefix + "0") : ByteString.CopyFrom([.. key.Span, 0]);
                 var count = new RangeRequest { Key = key, RangeEnd = from, CountOnly = true, Serializable = true };
                 found.Add((prefix, (await connection.Kv.RangeAsync(count, cancellationToken: limit)).Count));

@@ -75,8 +75,8 @@ internal static class EtcdStatus
         return row;
     }
 
-    // Returns the target version of an etcd downgrade only while the downgrade is enabled. etcd may still report a target version after the
-    // downgrade was canceled or completed.
+    // Returns the target version of an etcd downgrade, or null if no downgrade is enabled. The "enabled" field must be checked, because
+    // etcd may still report a target version after a downgrade was canceled or completed.
     private static string? DowngradeTarget(ByteString downgrade)
     {
         (bool isEnabled, string? version) = (false, null);

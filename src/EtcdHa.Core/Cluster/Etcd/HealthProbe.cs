@@ -47,8 +47,8 @@ internal sealed class HealthProbe(
 
     /// <summary>
     /// Checks the health of a member that is not in the topology. If necessary, the request is sent through SSH tunnels to the topology's
-    /// hosts. A client URL such as https://127.0.0.1:2379 leads to a different member on each host, so a response is accepted only if it
-    /// contains the ID of the member being checked.
+    /// hosts. A response is accepted only if it contains this member's ID, because a client URL such as https://127.0.0.1:2379 reaches a
+    /// different member from each host.
     /// </summary>
     public async Task<EtcdEndpointHealth> CheckAsync(
         EtcdTopology topology, EtcdClusterMember listed, EtcdAccess access, CancellationToken cancellationToken)
@@ -131,7 +131,7 @@ internal sealed class HealthProbe(
             endpoint => client.HashAsync(endpoint, access.Credentials, revision, HashTimeout, cancellationToken),
             cancellationToken);
 
-    /// <summary>Returns the cluster version; null if the member does not report it.</summary>
+    /// <summary>Queries a member for etcd's cluster version. Returns null if the member does not report that version.</summary>
     /// <exception cref="EtcdSshException">The SSH host for the tunnel is unreachable.</exception>
     public Task<string?> ClusterVersionAsync(
         EtcdTopology topology, EtcdMember member, EtcdAccess access, CancellationToken cancellationToken)

@@ -27,8 +27,8 @@ internal static class HealthWait
 
             await waiting(rows, waited);
 
-            // Poll at the slowest rate if an unhealthy member is checked through SSH. Each check may cause a failed SSH login, and a host
-            // may block a client after too many failed logins.
+            // Use the longest pause between health checks if an unhealthy member is being checked through SSH. Each check may cause a
+            // failed SSH login, and the host may block the workstation after too many failed logins.
             double pause = rows.Any(row => row.From is not null && !row.Healthy) ? LongestPause
                 : Math.Clamp(waited.TotalMilliseconds / 20, ShortestPause, LongestPause);
             await poll.PauseAsync(TimeSpan.FromMilliseconds(pause), cancellationToken);

@@ -1,6 +1,9 @@
 namespace EtcdHa.Core.Cluster.Etcd;
 
-/// <summary>Sends requests to running members. The interface allows waiting and reporting to be tested without etcd.</summary>
+/// <summary>
+/// Sends requests to running etcd members. This is an interface so that the code that waits for members and reports their health can be
+/// tested without etcd.
+/// </summary>
 internal interface IEtcdHealthClient
 {
     /// <summary>

@@ -33,9 +33,9 @@ internal sealed class MetricsPage
     private DateTimeOffset At { get; }
 
     /// <summary>
-    /// The length of time over which this scrape of etcd's metrics measures its counters. If an earlier scrape was supplied as a baseline,
-    /// this is the time between the two scrapes. Without a baseline, this is the time since etcd started, or null if etcd does not report
-    /// its start time.
+    /// The period during which the events in etcd's counter metrics were counted. If the caller supplied an earlier metrics scrape as a
+    /// baseline, the period starts at that scrape. Without a baseline, the period starts when etcd started. The value is null if there is
+    /// no baseline and etcd does not report its start time.
     /// </summary>
     public TimeSpan? CountedPeriod => _earlier is not null ? At - _earlier.At
         : Gauge(StartTime) is { } start ? At - DateTimeOffset.UnixEpoch.AddSeconds(start)

@@ -13,9 +13,9 @@ internal enum TlsFailure
     CertificateRefused,
 
     /// <summary>
-    /// The server disconnected without a TLS alert after it received the client certificate. EtcdHa treats this as a rejection of the
-    /// certificate, for two reasons. The server may have sent an alert that was lost when the connection was reset. Also, etcd sends no
-    /// alert when it rejects a peer certificate that does not match the client's IP address.
+    /// The server received the client certificate and then disconnected without a TLS alert. EtcdHa assumes that the server rejected the
+    /// certificate, because a rejection does not always produce a visible alert. The alert can be lost when the connection is reset. Also,
+    /// etcd sends no alert if a peer certificate does not match the client's IP address.
     /// </summary>
     ClosedAfterCertificate,
 

@@ -28,8 +28,8 @@ internal sealed class ClusterObserver(
     public void Reset() => _last = null;
 
     /// <summary>
-    /// Remembers that EtcdHa has requested a leadership transfer. The transfer starts a new Raft term, which would otherwise be mistaken
-    /// for a sign of an unstable cluster.
+    /// Records that EtcdHa has asked etcd to transfer the leadership to the given member. The transfer starts a new Raft term. Without this
+    /// record, the quorum guard would mistake the new term for a sign that the cluster is unstable.
     /// </summary>
     public void LeaderWasMoved(string toId) => _last = _last is { } last ? (last.View with { SuccessorId = toId }, last.At) : null;
 
@@ -52,7 +52,8 @@ internal sealed class ClusterObserver(
         await Task.WhenAll(early, ObserveHostAsync(others, seen, cancellationToken));
         IReadOnlyList<EtcdEndpointHealth> rows = await healthCheck;
 
-        // The members may report different cluster IDs. Among the members that have a quorum, choose the most common cluster ID.
+        // Determine the cluster ID. If the members report different IDs, use the ID that is most common among the members that have a
+        // quorum.
         string? clusterId = rows.Where(r => r.HasQuorum == true).GroupBy(r => r.ClusterId).MaxBy(g => g.Count())?.Key;
         EtcdEndpointHealth? endpoint = rows.Where(r => r.HasQuorum == true && r.ClusterId == clusterId).MaxBy(r => r.IsLeader == true);
         IReadOnlyList<EtcdClusterMember>? list =
@@ -101,9 +102,9 @@ internal sealed class ClusterObserver(
         .. members.SelectMany(m => m.Health?.Alarms ?? []).Distinct().Select(alarm => $"alarm {alarm}"),
     ];
 
-    // Matches an entry of etcd's member list to a member of the topology. The method first compares peer URLs, and then member names. Next,
-    // it compares the entry's ID with the member ID that each endpoint reports. Finally, it compares the entry's name with the --name flag
-    // of etcd on each host. Two endpoints that report the same member ID are treated as one member.
+    // Finds the topology member that corresponds to an entry of etcd's member list. The method tries to match, in this order: the peer URL,
+    // the member name, the member ID that each endpoint reports, and the --name flag of etcd on each host. Two endpoints that report the
+    // same member ID are treated as one member.
     private async Task<EtcdQuorumMember> OfListAsync(
         EtcdClusterMember entry, IReadOnlyList<EtcdEndpointHealth> rows, IReadOnlyDictionary<string, HostEtcd> seen, string? clusterId,
         CancellationToken cancellationToken)

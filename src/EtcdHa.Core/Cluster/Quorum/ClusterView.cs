@@ -48,8 +48,8 @@ internal sealed record ClusterView
     /// <summary>
     /// Checks whether the cluster has had no quorum for so long that a leader election or a brief overload cannot be the cause.
     /// </summary>
-    /// <param name="stabilityPeriod">How long the quorum must have been missing if a majority of the voters is known to be down. If a
-    /// majority may still be running, the quorum must have been missing for six times this period.</param>
+    /// <param name="stabilityPeriod">The base waiting time. If so many voters are known to be down that a quorum is impossible, the quorum
+    /// counts as lost after this time. If enough voters may still be running, the quorum counts as lost after six times as long.</param>
     public bool IsQuorumLost(TimeSpan stabilityPeriod)
         => Quorum.HasQuorum == false && LostFor >= (TooFewRun ? stabilityPeriod : 6 * stabilityPeriod);
 
@@ -61,7 +61,10 @@ internal sealed record ClusterView
 
     private bool IsDown(EtcdMember? member) => member is not null && Hosts.TryGetValue(member.Name, out HostEtcd? host) && !host.MayRun;
 
-    /// <summary>The healthy topology member to send cluster-wide requests to, preferably the leader; null if there is none.</summary>
+    /// <summary>
+    /// The member to send cluster-wide etcd requests to: a healthy member that the topology lists, preferably the leader. Null if no such
+    /// member exists.
+    /// </summary>
     public EtcdMember? Endpoint
         => Quorum.Members.Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null }).MaxBy(m => m.IsLeader)?.Member;
 

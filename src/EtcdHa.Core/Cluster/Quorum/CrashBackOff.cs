@@ -37,8 +37,8 @@ internal sealed class CrashBackOff(EtcdTopology topology, ClusterHosts hosts, Op
     public static HostQuery<string> Query { get; } = new(Script, answer => answer.Value("back-off") ?? "");
 
     /// <summary>
-    /// Records that a member is being started again. This class clears a member's CrashLoopBackOff at most once per start, so this call
-    /// allows one more clearing.
+    /// Records a new attempt to start a member. During each attempt, this class restarts the kubelet at most once to end a CrashLoopBackOff
+    /// of the member's etcd.
     /// </summary>
     public void Reset(EtcdMember member) => _checkedAt.TryRemove(member.Name, out _);
 

@@ -27,7 +27,7 @@ internal static class DataComparison
         }
 
         return [.. rows.Select(r => r.Hash is null ? r
-            : r with { Reason = "on every attempt, the members were compacted to different revisions" })];
+            : r with { Reason = "in every attempt to compare the data, the members were compacted to different revisions" })];
     }
 
     /// <summary>Throws unless all members hold the same data.</summary>
@@ -117,8 +117,9 @@ internal static class DataComparison
             return disruption;
         }
 
-        // Compare the members' data hashes. If all members respond but no hash has a majority, EtcdHa cannot tell which members have the
-        // correct data. In that case, list every member as having divergent data, so that the operator is allowed to remove any of them.
+        // Compare the members' data hashes. If all members respond but no hash has a majority, EtcdHa cannot determine which members have
+        // the correct data. In that case, mark every member's data as divergent, so that the quorum guard lets the operator remove any
+        // member.
         IReadOnlyList<EtcdDataComparison> rows = await CompareAsync(health, view, cancellationToken);
         bool isTie = rows.All(r => r.State == EtcdDataState.NoMajority);
         return disruption with
@@ -148,8 +149,8 @@ internal static class DataComparison
                 .Select(r => r.Name),
         ];
 
-        // If at least half of the members lack the latest etcd revisions, report NoMajority, which means that EtcdHa cannot tell whose data
-        // is correct. Do not treat the data of the outdated members as correct, because the up-to-date members may hold the only good copy.
+        // If at least half of the members lack the latest etcd revisions, report that the correct data cannot be determined (NoMajority).
+        // The outdated members must not win by majority, because the remaining members may hold the only good copy of the data.
         bool isMinority = 2 * behind.Length < rows.Count(r => r.Hash is not null);
         return behind.Length == 0 ? rows
             : [.. rows.Select(r => r.Hash is null ? r
@@ -158,8 +159,8 @@ internal static class DataComparison
                 : r)];
     }
 
-    // Compares the members' data hashes. If the hashes differ, a hash counts as correct only if more than half of the cluster's members
-    // report it. Members that did not respond are included in the total.
+    // Compares the members' data hashes. If the hashes differ, the correct hash is the one that a majority of the cluster's members report.
+    // The majority is calculated from all members, including those that did not respond.
     private static EtcdDataComparison[] Evaluate(EtcdDataComparison[] rows)
     {
         uint?[] hashes = [.. rows.Select(r => r.Hash).OfType<uint>().Distinct()];

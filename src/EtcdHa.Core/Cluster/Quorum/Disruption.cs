@@ -10,8 +10,8 @@ internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember>
     }
 
     /// <summary>
-    /// The ID of the etcd member to act on, for a member that the topology does not list. Null if the planned action affects only members
-    /// of the topology.
+    /// The etcd member ID of the member to act on, if that member is not listed in the topology. Null if all the members to act on are
+    /// listed in the topology.
     /// </summary>
     public string? OtherId { get; init; }
 
@@ -19,19 +19,20 @@ internal sealed record Disruption(EtcdQuorumStep Step, IReadOnlyList<EtcdMember>
     public IReadOnlyList<string>? DivergentMembers { get; init; }
 
     /// <summary>
-    /// Whether the kubelet must be running before this disruption begins. False if the disruption includes starting or restarting the
-    /// kubelet.
+    /// Whether the kubelet must already be running before this planned action on a member begins. False if the action itself starts or
+    /// restarts the kubelet.
     /// </summary>
     public bool NeedsKubelet { get; init; } = true;
 
     /// <summary>
-    /// Whether this disruption keeps the affected members from serving requests, as a restart, stop or defragmentation does.
+    /// Whether this planned action makes the affected members unable to serve requests. This is true for a restart, a stop and a
+    /// defragmentation.
     /// </summary>
     public bool MakesUnavailable => Step is EtcdQuorumStep.Restart or EtcdQuorumStep.Stop or EtcdQuorumStep.Defragment;
 
     public string Names => string.Join(", ", Members.Select(m => m.Name).Append(OtherId).OfType<string>());
 
-    /// <summary>Returns the members of the running cluster that this disruption affects.</summary>
+    /// <summary>Finds the members that this planned action affects, and returns their entries from the running cluster's status.</summary>
     public IEnumerable<EtcdQuorumMember> In(ClusterView view) => Members.Select(view.Find)
         .Append(OtherId is null ? null : view.Quorum.Members.FirstOrDefault(m => m.Id == OtherId)).OfType<EtcdQuorumMember>();
 }

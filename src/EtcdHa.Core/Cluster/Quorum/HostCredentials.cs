@@ -8,9 +8,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Reads an etcd client certificate and key from a member's host, for use on a workstation that has no staging folder. The
-/// healthcheck-client certificate is preferred. The fallback is any other certificate on the host that etcd accepts from a client. The key
-/// is kept only in memory.
+/// Reads an etcd client certificate and its private key from a member's host, so that a workstation without a staging folder can connect to
+/// etcd. This class prefers the healthcheck-client certificate, but can use any other certificate on the host that is valid for client
+/// authentication. The private key is kept only in memory.
 /// </summary>
 internal static class HostCredentials
 {

@@ -5,9 +5,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Detects manifest changes that would change the identity of an existing member. Changing the data directory, the peer URL or the
-/// initial-cluster flag is such a change: etcd would start as a new, empty member, or as a member that the cluster does not know. Renaming
-/// a member also counts as an identity change if another member might already have the new name.
+/// Detects manifest changes that would change the identity of an existing member. With a different data directory, peer URL or
+/// initial-cluster flag, etcd would start as a new, empty member, or as a member that the cluster does not know. Renaming a member also
+/// counts as an identity change if another member might already have the new name.
 /// </summary>
 internal static class IdentityRule
 {
@@ -46,9 +46,8 @@ internal static class IdentityRule
         return isReturn ? [] : [.. changed.Select(name => $"{name} {Shown(now[name])} → {Shown(then[name])}")];
     }
 
-    // Checks whether the initial-cluster flag of a new manifest matches etcd's member list. If the manifest renames the member, the member
-    // list still has the old name until the member restarts. The comparison therefore replaces the old name in the member list with the new
-    // name.
+    // Checks whether the initial-cluster flag of a new manifest matches etcd's member list. If the manifest renames the member, etcd's list
+    // keeps the old name until the member restarts. For that member, this method therefore uses the new name in the comparison.
     private static bool MatchesMemberList(ClusterView? view, EtcdQuorumMember? entry, EtcdCommandLine then)
         => view is { Quorum.IsMemberListKnown: true } && Set(then[Cluster]).SetEquals(
             view.Quorum.Members.SelectMany(m => m.PeerUrls.Select(url => $"{(m == entry ? then["name"] : m.Name)}={url}")));

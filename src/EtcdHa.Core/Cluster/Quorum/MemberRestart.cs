@@ -87,14 +87,14 @@ internal static class MemberRestart
     }
 
     /// <summary>
-    /// Stops a member and checks its data directory for etcd v2 data. Then starts the member with a new manifest, unless the check found v2
-    /// data.
+    /// Stops a member and checks its data directory for data in etcd's legacy v2 store. If the check finds such data, this method throws.
+    /// If it does not, this method starts the member with a new manifest.
     /// </summary>
     /// <param name="manifest">The new manifest.</param>
     /// <param name="tool">The shell command that runs etcdutl, as returned by <see cref="FindV2StoreToolAsync"/>.</param>
     /// <returns>Null if the check ran and found no v2 data. If the check could not run, a message that explains why.</returns>
-    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the check found v2 data. The errors of <see cref="RunStopScriptAsync"/>
-    /// are also possible.</exception>
+    /// <exception cref="EtcdHostException"><c>EtcdV2StoreInUse</c>: the check found v2 data. For the errors that can occur while stopping
+    /// etcd, see <see cref="RunStopScriptAsync"/>.</exception>
     public static async Task<string?> CheckV2StoreAsync(
         HostSession session, EtcdTopology topology, DisruptionPermit permit, string manifest, string tool,
         CancellationToken cancellationToken)

@@ -32,8 +32,8 @@ internal static class MemberStop
             return;
         }
 
-        // Do not stop a member that Start-EtcdMember would refuse to start again. However, allow the stop if the data directory's file
-        // system is not mounted, because the operator may need to stop etcd to mount that file system.
+        // Refuse to stop the member if Start-EtcdMember would later refuse to start it. This check ignores whether the data directory's
+        // file system is mounted, because the operator may be stopping etcd in order to mount that file system.
         if (NextStartRule.Refusal(session.HostName, topology, member, now with { MissingMount = null, Own = [] }) is { } refusal)
         {
             throw refusal;

@@ -44,8 +44,8 @@ internal static class NextStartRule
         => KubernetesKubelet(hostName, topology, member, host) ?? DataElsewhere(hostName, topology, member, host);
 
     /// <summary>
-    /// Returns an error if the member's etcd uses a different data directory than the topology specifies. Returns no error if the directory
-    /// that etcd uses is empty, because the path in the member's manifest can then be corrected without losing data.
+    /// Returns an error if the member's etcd uses a different data directory than the topology specifies. If etcd's directory is empty,
+    /// there is no error, because the manifest can then be changed to the topology's directory without losing data.
     /// </summary>
     public static EtcdHostException? DataElsewhere(string hostName, EtcdTopology topology, EtcdMember member, HostEtcd host)
     {
@@ -81,17 +81,17 @@ internal static class NextStartRule
         => KubernetesNode.Refusal(hostName, member, host.Kubeconfig);
 
     /// <summary>
-    /// Runs the given safety check on each of the given members, and returns the resulting errors. A member is skipped if its host was not
-    /// inspected. In the error messages, each host is identified by its member's name.
+    /// Runs the given safety check for each of the given members, and returns the errors that the check finds. A member is skipped if its
+    /// host was not inspected. The error messages use the member's name as the host name.
     /// </summary>
     public static IEnumerable<EtcdHostException> Refusals(ClusterView view, IEnumerable<EtcdMember> members, Check check)
         => members.Select(m => view.Hosts.TryGetValue(m.Name, out HostEtcd? host) ? check(m.Name, view.Quorum.Topology, m, host) : null)
             .OfType<EtcdHostException>();
 
     /// <summary>
-    /// Changes the quorum guard's decision about a cluster change to "refused" if an affected member's etcd could not be restarted safely.
-    /// For example, a restart is unsafe if the member's data directory is not mounted. If all affected members can be restarted safely, the
-    /// decision is returned unchanged.
+    /// Turns the quorum guard's decision into a refusal if a member that the decision affects could not restart safely. For example, a
+    /// member cannot restart safely if its data directory is not mounted. Returns the decision unchanged if all affected members can
+    /// restart safely.
     /// </summary>
     public static EtcdQuorumDecision Apply(EtcdQuorumDecision decision, ClusterView view)
     {

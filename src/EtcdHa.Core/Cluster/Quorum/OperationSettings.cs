@@ -13,8 +13,8 @@ internal sealed record OperationSettings
     public bool IsDryRun { get; init; }
 
     /// <summary>
-    /// Whether -AllowQuorumLoss is set. Even if the switch is set, the quorum guard first waits until a change no longer endangers the
-    /// quorum. If the wait times out, the switch makes the quorum guard allow the change instead of refusing it.
+    /// Whether the user specified -AllowQuorumLoss. With or without this switch, the quorum guard first waits for a change to become safe
+    /// for the quorum. If the wait times out, the quorum guard allows the change with this switch, and refuses the change without it.
     /// </summary>
     public bool MayLoseQuorum { get; init; }
 

@@ -21,7 +21,7 @@ internal sealed class QuorumGuard(
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StoppedVoterTime = TimeSpan.FromSeconds(15);
 
-    // How long the quorum guard waits for the cluster before it prints a warning. Without the warning, the command would seem to hang.
+    // If the quorum guard has waited this long for the cluster, it prints a warning, so that the command does not seem to hang.
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
 
     private readonly ClusterObserver _observer = new(topology, health, hosts, clock);
@@ -41,8 +41,8 @@ internal sealed class QuorumGuard(
         => await (await hosts.OpenAsync(member, cancellationToken)).QueryAsync(HostEtcd.Query(topology, member), cancellationToken);
 
     /// <summary>
-    /// Checks that etcd can be started safely on the host of each given member. The <paramref name="check"/> argument is the safety check
-    /// to run, one of the methods of <see cref="NextStartRule"/>. Throws if the check fails on any host. Unreachable hosts are skipped.
+    /// Runs a safety check from <see cref="NextStartRule"/> on the host of each given member, to verify that etcd can be started safely
+    /// there. Throws if the check fails on any host. Unreachable hosts are skipped.
     /// </summary>
     /// <exception cref="EtcdHostException">A check failed; nothing was changed.</exception>
     public async Task RequireAsync(IEnumerable<EtcdMember> members, NextStartRule.Check check, CancellationToken cancellationToken)
@@ -57,16 +57,17 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Checks in advance whether a member can be stopped, restarted or removed. Throws if the action would endanger the quorum, unless the
-    /// cause is a temporary problem. The caller must check the quorum again just before it performs the action.
+    /// Checks, before anything is changed, that a member can be stopped, restarted or removed without endangering the quorum. Throws if the
+    /// quorum would be at risk, but ignores temporary health problems. The caller must therefore check the quorum again just before it
+    /// changes the member.
     /// </summary>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>; nothing was changed.</exception>
     public Task RequirePossibleAsync(Disruption disruption, CancellationToken cancellationToken)
         => RequirePossibleAsync([disruption], cancellationToken);
 
     /// <summary>
-    /// Checks, before anything is changed, that the given members can be restarted or stopped one at a time. Throws if restarting or
-    /// stopping one of them would endanger the quorum. Temporary health problems do not cause an error.
+    /// Checks, before anything is changed, that the given members can be restarted or stopped one at a time without endangering the quorum.
+    /// Throws if the quorum would be at risk, but ignores temporary health problems.
     /// </summary>
     public Task RequirePossibleAsync(EtcdQuorumStep step, IEnumerable<EtcdMember> members, CancellationToken cancellationToken)
         => RequirePossibleAsync([.. members.Select(member => new Disruption(step, member) { NeedsKubelet = false })], cancellationToken);
@@ -85,18 +86,19 @@ internal sealed class QuorumGuard(
         if (locked <= all / 2 && !settings.MayLoseQuorum)
         {
             string names = string.Join(", ", members.Select(m => m.Name));
-            string why = $"only {locked} of {all} hosts are reachable over SSH, so a concurrent EtcdHa run cannot be ruled out";
+            string why = $"only {locked} of {all} hosts are reachable over SSH, "
+                + "so EtcdHa cannot rule out that another EtcdHa command is changing the cluster";
             throw new EtcdClusterException(
-                EtcdError.QuorumAtRisk, names, why, "Make a majority of the hosts reachable.")
+                EtcdError.QuorumAtRisk, names, why, "Make a majority of the hosts reachable over SSH.")
             { Subject = topology };
         }
     }
 
     /// <summary>
     /// Restarts or stops members one at a time: first unhealthy members, then followers, then the leader. If one member fails, the
-    /// remaining members are skipped. If the cluster has already lost its quorum, all members are handled in parallel instead. That is safe
-    /// because the cluster is already unavailable, and it may restore the quorum. If the cluster regains its quorum during this call, the
-    /// healthy members are again handled one at a time.
+    /// remaining members are skipped. If the cluster has already lost its quorum, all members are handled in parallel instead, because the
+    /// cluster is unavailable anyway and the restarts may restore the quorum. If the quorum returns during this call, the healthy members
+    /// are again handled one at a time.
     /// </summary>
     /// <param name="disrupt">A callback that restarts or stops one member. It must use a <see cref="QuorumGuardHook"/>, which calls
     /// <see cref="BeginDisruptionAsync"/> to check that the restart or stop is safe.</param>
@@ -156,8 +158,8 @@ internal sealed class QuorumGuard(
             view = left.Count > 0 ? await _observer.ObserveAsync([], cancellationToken) : view;
         }
 
-        // Restarts or stops one member by calling the disrupt callback, after waiting until the cluster can keep its quorum without that
-        // member. If the callback makes several changes, the quorum is checked again before each change that stops etcd.
+        // Waits until the cluster can keep its quorum without the member, and then calls the callback that restarts or stops the member. If
+        // the callback makes several changes that stop etcd, the quorum is checked again before each of them.
         async Task DisruptAsync(EtcdMember member, CancellationToken token)
         {
             await WaitUntilSafeAsync(new Disruption(step, member) { NeedsKubelet = false }, token);
@@ -254,9 +256,9 @@ internal sealed class QuorumGuard(
     }
 
     /// <summary>
-    /// Removes a member from etcd's member list. If the quorum allows it, a healthy member is stopped before the removal, so that it can
-    /// finish its pending requests. An etcd that is removed while running fails those requests with "raft: stopped", and clients do not
-    /// retry them. If the removal fails, the stopped member is started again.
+    /// Removes a member from etcd's member list. If the quorum allows it, a healthy member is stopped first, so that the member can finish
+    /// its pending client requests. If the member were removed while running, those requests would fail with "raft: stopped", and clients
+    /// would not retry them. If the removal fails, the stopped member is started again.
     /// </summary>
     /// <param name="id">The member's ID, in hex.</param>
     /// <exception cref="EtcdClusterException"><c>QuorumAtRisk</c>, <c>MembershipChangeFailed</c>.</exception>
@@ -268,9 +270,8 @@ internal sealed class QuorumGuard(
             return await ChangeMembersAsync(change, removal, cancellationToken);
         }
 
-        // The member has been stopped, and must now be removed from the cluster quickly. Until then, it counts as a failed voter, so the
-        // cluster tolerates one failure fewer. To save time, use a short health timeout, and do not wait to see whether the cluster stays
-        // healthy.
+        // Remove the stopped member from the cluster quickly, because the cluster tolerates one failure fewer while the member is still
+        // listed as a voter. To save time, use a short health timeout, and do not wait to see whether the cluster stays healthy.
         OperationSettings prompt = settings with { StabilityPeriod = TimeSpan.Zero, HealthTimeout = StoppedVoterTime };
         try
         {
@@ -323,9 +324,9 @@ internal sealed class QuorumGuard(
         (ClusterView view, EtcdQuorumReason reason) =
             _lost is { } lost ? (lost, EtcdQuorumReason.QuorumAlreadyLost) : await WaitUntilSafeAsync(restart, cancellationToken);
 
-        // Refuse to replace the CA certificate on a host while its running etcd may still need the old CA. A health check shows which CA
-        // etcd uses, because the check trusts only the new CA from the staging folder. If the check passes, etcd already uses the new CA,
-        // and replacing the certificate is safe.
+        // Refuse to replace a host's CA certificate while the running etcd may still need the old CA. The health check trusts only the new
+        // CA from the staging folder. If the member passes that check, etcd already uses the new CA, so the old CA certificate can be
+        // replaced.
         if (pending.Change.Step.Effect == StepEffect.ReplacesCa && !settings.MayLoseQuorum
             && !await IsHealthyAsync(member, view, cancellationToken))
         {
@@ -356,8 +357,9 @@ internal sealed class QuorumGuard(
 
         string manifest = Encoding.UTF8.GetString(step.Content.Span);
 
-        // Before an upgrade to etcd 3.6, the member must be checked for data from the etcd v2 API. The check needs the etcdutl tool from an
-        // etcd 3.5 image. If the new manifest has an etcd 3.5 image, use that image. If not, use the image of the old manifest.
+        // Select the container image that provides etcdutl. Before an upgrade to etcd 3.6, etcdutl from etcd 3.5 must check the member for
+        // data from the etcd v2 API. Use the image in the member's new manifest if that image has etcd 3.5, and otherwise the image in its
+        // old manifest.
         const int Minor = EtcdUpgrade.LastWithV2Store;
         string able = RestartRule.VersionOf(manifest)?.Minor == Minor ? manifest : old;
         if (RestartRule.VersionOf(old)?.Minor != Minor || RestartRule.VersionOf(able) < EtcdUpgrade.FirstWithV2StoreCheck
@@ -366,8 +368,8 @@ internal sealed class QuorumGuard(
             return;
         }
 
-        // The member is about to be stopped and checked for data from the etcd v2 API. If it has such data, it must start again with its
-        // old manifest. So verify, before stopping the member, that starting with the old manifest would be safe.
+        // Before stopping the member, verify that it could safely start again with its old manifest. The old manifest is needed if the
+        // following check finds data from the etcd v2 API.
         EtcdMember member = permit.Member;
         if (NextStartRule.Refusal(hosts.NameOf(member), topology, member, permit.Before) is { } danger)
         {
@@ -418,8 +420,8 @@ internal sealed class QuorumGuard(
         BackOff.Reset(permit.Member);
         if (permit.Before.Own.Count == 0)
         {
-            // The member's etcd was not running, so it may be in CrashLoopBackOff. Clear the kubelet's back-off delay now, so that etcd
-            // starts at once. AwaitRestartAsync also clears the delay, but that method may be skipped if the cluster has no quorum.
+            // The member's etcd was not running, so it may be in CrashLoopBackOff. Clear the kubelet's back-off delay, so that etcd starts
+            // at once. Do not leave this to AwaitRestartAsync, which may not be called if the cluster has no quorum.
             await BackOff.ClearAsync(permit.Member, cancellationToken);
         }
 
@@ -584,12 +586,12 @@ internal sealed class QuorumGuard(
 
     private Poll StartPoll(TimeSpan timeout) => new(clock, timeout, settings.PollInterval);
 
-    // Returns how long to pause before polling the cluster again. At first, the pause is only a quarter of the poll interval, because the
-    // awaited condition is usually met quickly. After four poll intervals, the pause is one full poll interval.
+    // Returns how long to pause before polling the cluster again. Most waits end quickly, so the pause is at first only a quarter of
+    // PollInterval. After the wait has lasted four times PollInterval, the pause is the full PollInterval.
     private TimeSpan PauseOf(Poll poll) => poll.Elapsed < 4 * settings.PollInterval ? settings.PollInterval / 4 : settings.PollInterval;
 
-    // Returns how long to pause before the next health check. The caller is waiting until the cluster has been healthy for the duration of
-    // StabilityPeriod. If less than one poll interval of that duration remains, the pause is only the remaining time.
+    // Returns how long to pause before the next health check, while waiting for the cluster to stay healthy for StabilityPeriod. If
+    // StabilityPeriod ends in less than one poll interval, the pause lasts only until that end.
     private TimeSpan PauseAfter(ClusterView view, Poll poll)
         => settings.StabilityPeriod - view.StableFor is { Ticks: > 0 } left && left < settings.PollInterval ? left : PauseOf(poll);
 
@@ -615,8 +617,8 @@ internal sealed class QuorumGuard(
         bool Works() => view.Find(member) is { } found && ClusterView.IsHealthy(found);
     }
 
-    // Used while all members of a cluster without quorum are restarted in parallel. Returns true if the cluster has regained its quorum and
-    // this member may be part of that quorum. Restarting the member could then break the quorum again. Each call creates its own
+    // Checks whether the cluster has regained its quorum and may need this member to keep it. This check is used when the members of a
+    // cluster without quorum are restarted in parallel, so that a late restart does not break the quorum again. Each call creates its own
     // ClusterObserver, because the calls run in parallel.
     private async Task<bool> IsNeededForQuorumAsync(EtcdMember member, CancellationToken cancellationToken)
     {
@@ -711,8 +713,9 @@ internal sealed class QuorumGuard(
         static string List(EtcdQuorum cluster) => string.Join(", ", cluster.Members.Select(m => $"{m.Name} ({m.Id})"));
     }
 
-    // Checks whether the member can be rolled back to its old manifest. A rollback restarts the member, so it is unsafe while another
-    // member is unhealthy. A rollback is impossible if the cluster already runs a newer etcd minor version than the old manifest specifies.
+    // Checks whether the member can be rolled back to its old manifest. The rollback restarts the member, so it is unsafe while another
+    // member is unhealthy. The rollback is also impossible if the cluster has already moved to a newer etcd minor version than the image in
+    // the old manifest.
     private async Task<bool> CanRollBackAsync(DisruptionPermit permit, string old, CancellationToken cancellationToken)
     {
         EtcdMember member = permit.Member;
@@ -731,8 +734,8 @@ internal sealed class QuorumGuard(
             ClusterView now = await _observer.ObserveAsync([member], cancellationToken);
             if (now.Hosts.GetValueOrDefault(member.Name)?.Own is [{ } etcd] && permit.Before.Own.Any(etcd.IsSame))
             {
-                // The rollback to the old manifest is safe: the etcd process that was started with the old manifest is still running, so
-                // the rollback restarts nothing.
+                // Restoring the old manifest is safe, because the member's original etcd process is still running and does not need a
+                // restart.
                 return true;
             }
 

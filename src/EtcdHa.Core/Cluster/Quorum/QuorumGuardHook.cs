@@ -4,8 +4,8 @@ using EtcdHa.Core.Host;
 namespace EtcdHa.Core.Cluster.Quorum;
 
 /// <summary>
-/// Thrown when a change would stop or restart a running etcd while several members are being changed in parallel. EtcdHa retries such
-/// changes later, one member at a time.
+/// Thrown to postpone a change that would stop or restart a running etcd, because EtcdHa is currently changing several members in parallel.
+/// EtcdHa applies the postponed changes later, one member at a time.
 /// </summary>
 internal sealed class DisruptionDeferredException : Exception;
 
@@ -30,8 +30,8 @@ internal sealed class QuorumGuardHook(QuorumGuard? quorumGuard, HostSession sess
 
     public IEnumerable<HostQuery> Queries => [_etcd];
 
-    // Stores the state of etcd that the first inspection of the host found. If that state includes an etcd process, manifest or data,
-    // StartingAsync inspects the host again just before any change that stops or restarts etcd.
+    // Stores the result of the host's first inspection. If that inspection found an etcd process, manifest or data, this class inspects the
+    // host again just before any change that stops or restarts etcd.
     public void OnObserved(HostAnswer answer) => _seen = answer.Of(_etcd);
 
     public async Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)

@@ -19,8 +19,8 @@ internal static class QuorumRule
     public static readonly TimeSpan StabilityPeriod = TimeSpan.FromSeconds(5);
 
     private const string UnreachableRemedy =
-        "The quorum may depend on a member that cannot be queried. Make the members reachable on their client port or over SSH, "
-        + "or pass the cluster's staging folder with -StagingPath. Then run the command again.";
+        "A member cannot be queried, and the cluster may need that member for quorum. Make the members reachable on their client port "
+        + "or over SSH, or pass the cluster's staging folder with -StagingPath. Then run the command again.";
 
     /// <summary>Decides whether it is safe to stop, restart, add or remove the given members.</summary>
     /// <param name="stabilityPeriod">How long the cluster must have been stable; <see cref="StabilityPeriod"/> by default.</param>
@@ -103,7 +103,7 @@ internal static class QuorumRule
         && disruption.In(view).All(m => m.ServingState == EtcdServingState.NotServing);
 
     // While the CORRUPT alarm is active, a healthy member may be removed only if its data differs from the data of the majority. The
-    // members with good data must stay, because they are needed to identify the corrupt member.
+    // members of the majority must stay, because the corrupt member is identified by comparison with their data.
     private static bool IsRemovalOfCorruptMember(Disruption disruption, ClusterView view) => disruption.Step == EtcdQuorumStep.Remove
         && disruption.In(view).Where(m => m is { ServingState: EtcdServingState.Serving, Member: not null })
             .All(m => disruption.DivergentMembers?.Contains(m.Name) == true);
@@ -117,8 +117,8 @@ internal static class QuorumRule
         => new(EtcdQuorumVerdict.Deny, reason, text, remedy);
 
     // Checks whether the members can be stopped or restarted on their hosts. The kubelet must be running on each host, because the kubelet
-    // stops and starts the etcd pod. Each host must also run at most one etcd process. With several processes, EtcdHa cannot tell which
-    // process a manifest change would stop.
+    // stops and starts the etcd pod. Each host must also run at most one etcd process. With several processes, EtcdHa cannot determine
+    // which process a manifest change would stop.
     private static Evaluation? OfHosts(Disruption disruption, ClusterView view) => disruption.Members
         .Where(m => disruption.MakesUnavailable && view.Hosts.ContainsKey(m.Name))
         .Select(m => (m.Name, Host: view.Hosts[m.Name]))
@@ -141,13 +141,14 @@ internal static class QuorumRule
         EtcdQuorumMember[] learners = [.. disruption.In(view).Where(m => m.IsLearner)];
         return disruption.Step switch
         {
-            // When a voter is added, count it in the cluster size but not among the healthy members. etcd includes a new voter in the
-            // quorum size immediately, even before that voter has started. For a single-member cluster, leave the cluster size at 1,
-            // because etcd always allows adding a second member.
+            // When a voter is added, count it as a voter but not as healthy, because etcd raises the quorum size before the new voter has
+            // started. Exception: for a single-member cluster, do not count the new voter, because etcd always allows adding a second
+            // member.
             EtcdQuorumStep.Add => new(disruption, cluster.Serving, voters == 1 ? 1 : voters + 1),
             EtcdQuorumStep.Remove => new(disruption, remaining, Math.Max(1, voters - touched.Length)),
 
-            // Promoting a learner increases the number of voters, and so the number needed for quorum, even if the learner is down.
+            // Count each promoted learner as a voter, even if the learner is down, because etcd includes it when it computes the quorum
+            // size.
             EtcdQuorumStep.Promote => new(disruption, cluster.Serving + learners.Count(ClusterView.IsHealthy), voters + learners.Length),
             _ => new(disruption, remaining, voters),
         };

@@ -31,9 +31,8 @@ internal static class RestartRule
             return null;
         }
 
-        // Refuse to start an etcd version that is too old to read the cluster's stored data. Refuse only if the format version of that data
-        // is known for certain. If a member has not reported its version, the data may still be in an older format, and the requested etcd
-        // version may be able to read it.
+        // Refuse to start an etcd version that is too old to read the cluster's stored data. Skip this check if the format of the stored
+        // data is uncertain. For example, a member that has not reported its version may still keep its data in an older format.
         int data = view.DataMinor ?? 0;
         bool isKnown = running.Length == view.Quorum.Members.Count || running.All(h => h.StorageVersion is not null);
         if (desired.Minor < data && isKnown)

@@ -12,7 +12,7 @@ internal sealed class UnhealthyReasons(ClusterHosts hosts)
 {
     private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>Returns one text that explains why each unhealthy member is unhealthy.</summary>
+    /// <summary>Returns a single string that lists the unhealthy members, each with the reason why it is unhealthy.</summary>
     /// <param name="maxAge">The maximum age of the etcd log lines that the explanation quotes.</param>
     public async Task<string> OfAsync(
         EtcdTopology topology, IEnumerable<EtcdEndpointHealth> rows, CancellationToken cancellationToken, TimeSpan? maxAge = null)

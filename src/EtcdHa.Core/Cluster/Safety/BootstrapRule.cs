@@ -4,8 +4,8 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>
-/// The safety checks that prevent an existing cluster from being bootstrapped a second time. Once a cluster has been bootstrapped, only a
-/// restore may start members that have lost their data.
+/// The safety checks that prevent an existing cluster from being bootstrapped again as a new, empty cluster. If members of an existing
+/// cluster have lost their data, only a restore is allowed to start those members.
 /// </summary>
 internal static class BootstrapRule
 {
@@ -19,9 +19,8 @@ internal static class BootstrapRule
         InspectedHost[] empty = [.. facts.WithoutData];
         InspectedHost[] startable = request.Operation switch
         {
-            // The four operations below do not write an etcd manifest. They can still start etcd on a host that already has a manifest, by
-            // fixing the problem that kept etcd from starting. Therefore, assume that these operations can start etcd only on hosts that
-            // have a manifest or a running etcd.
+            // The four operations below do not write an etcd manifest, so they cannot start etcd on a host that has neither a manifest nor
+            // a running etcd. On any other host, they might start etcd by fixing the problem that kept etcd from starting.
             CopyFiles or ReplaceFiles or ConfigureKubelet or RenewCertificates => [.. empty.Where(h => h.Etcd.MayRun)],
             Stop when request.Targets.All(target => empty.Any(h => h.Member == target)) => [],
             AddMember or RemoveMember or RepairMember when facts.MemberList is not null => [],
@@ -55,14 +54,14 @@ internal static class BootstrapRule
             : null;
     }
 
-    // Returns an error if a host has no etcd data only because a file system is not mounted. The data is not lost in that case, so the
-    // usual advice to restore or repair would be wrong.
+    // Returns an error if a host's etcd data is missing only because a file system is not mounted. This case needs its own error: the data
+    // is not lost, so the operator must not be advised to restore the cluster or repair the member.
     private static EtcdHostException? NotMounted(IEnumerable<InspectedHost> hosts)
         => hosts.Select(h => h.Etcd.MissingMount?.Refusal(h.HostName, h.Member)).FirstOrDefault(refusal => refusal is not null);
 
-    // Checks whether the hosts without etcd data could bootstrap a new, empty cluster. They could if they form a majority of the members
-    // that --initial-cluster lists in the given host's manifest. --initial-cluster omits members that joined the cluster later.
-    // Bootstrapping can therefore need fewer hosts than the current cluster's quorum.
+    // Checks whether the hosts without etcd data could bootstrap a new, empty cluster. Bootstrapping needs a majority of the members in the
+    // --initial-cluster flag of the given host's manifest. That flag omits members that joined the cluster later, so this majority can be
+    // smaller than the current cluster's quorum.
     private static bool CanBootstrap(InspectedHost host, InspectedHost[] empty)
     {
         if (host.Etcd.Settings is not { } settings || settings[InitialClusterState.Flag] != InitialClusterState.New)

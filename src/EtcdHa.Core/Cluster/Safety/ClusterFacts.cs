@@ -18,16 +18,18 @@ internal enum HostRole
     Empty,
 
     /// <summary>
-    /// The host has leftover etcd data. The cluster ID in the data differs from this cluster's ID, but no other cluster is using the host.
-    /// For example, a restore from a snapshot changes the cluster ID, so a host that was unreachable during the restore still has the old
-    /// ID.
+    /// The host has leftover etcd data. The data has a different cluster ID than this cluster, but no other cluster is using the host. This
+    /// can happen after a restore from a snapshot, which changes the cluster ID. A host that was unreachable during the restore still has
+    /// data with the old cluster ID.
     /// </summary>
     Leftover,
 
     /// <summary>The host belongs to another cluster.</summary>
     Foreign,
 
-    /// <summary>The host's etcd keeps its data outside the topology's data directory, so the data was not inspected.</summary>
+    /// <summary>
+    /// EtcdHa did not inspect the etcd data on the host, because etcd there does not use the data directory that the topology specifies.
+    /// </summary>
     Unknown,
 }
 
@@ -69,7 +71,7 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>The running cluster's member list; null without a quorum.</summary>
     public IReadOnlyList<EtcdClusterMember>? MemberList { get; init; }
 
-    /// <summary>Whether a member's database shows that the cluster once had a quorum.</summary>
+    /// <summary>Whether the cluster has had a quorum in the past, according to the etcd database of at least one member.</summary>
     public bool HasCommittedData { get; init; }
 
     /// <summary>
@@ -83,8 +85,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     /// <summary>
     /// The etcd cluster ID; null if the cluster has not been started yet. The ID normally comes from the topology. If the topology has no
-    /// ID, it is read from the etcd data on the hosts that were installed from this topology. If those hosts have different IDs, the most
-    /// common ID is used.
+    /// ID, the ID is read from the etcd data on the hosts. Only hosts that were installed from this topology count. If those hosts have
+    /// different IDs, the most common ID is used.
     /// </summary>
     public string? ClusterId => Topology.ClusterId
         ?? Hosts.Where(IsOfThisBuild).GroupBy(h => h.ClusterId).MaxBy(group => group.Count())?.Key;
@@ -108,7 +110,9 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
         HostRole role => role is HostRole.Empty or HostRole.Leftover,
     });
 
-    /// <summary>The command that updates the topology and the staging folder from the hosts.</summary>
+    /// <summary>
+    /// The text of a PowerShell command that the operator can run to update the topology and the staging folder from the hosts.
+    /// </summary>
     public string Refresh => CommandText.Refresh(Topology, Staged.Path);
 
     /// <summary>Returns the member list entry that has a member's peer URL; null if there is none.</summary>
@@ -117,9 +121,9 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
 
     public HostRole RoleOf(InspectedHost host)
     {
-        // Check whether the host has the same peer certificate that the staging folder holds for this member. If so, the host is not
-        // treated as part of another cluster, even if its etcd data has a different cluster ID. The reason is that restoring a snapshot
-        // changes the cluster ID but keeps the certificates.
+        // Check whether the peer certificate on the host is identical to this member's peer certificate in the staging folder. If it is, do
+        // not treat the host as part of another cluster, even if its etcd data has a different cluster ID. The cluster ID alone is not
+        // reliable, because restoring a snapshot changes the cluster ID but keeps the certificates.
         const string Peer = KubeadmCertificates.PeerName;
         string? peer = host.Certificates.GetValueOrDefault(Peer)?.Document?.Sha256;
         bool hasOwnCertificate = peer is not null && peer == Staged.Leaves.GetValueOrDefault((host.Member.Name, Peer))?.Document?.Sha256;
@@ -141,8 +145,8 @@ internal sealed record ClusterFacts(EtcdTopology Topology, StagedFacts Staged, I
     /// <summary>Checks whether the host trusts a CA from the staging folder; null if the host or the folder has no CA.</summary>
     public bool? TrustsStagedCa(InspectedHost host) => Staged.Ca is { } staged ? host.Ca?.Overlaps(staged) : null;
 
-    // Checks whether the etcd configuration on a host names a current member of the topology's cluster as a peer. Such a host cannot belong
-    // to a different etcd cluster.
+    // Checks whether the etcd configuration on a host lists one of this cluster's current members as a peer. If it does, the host cannot
+    // belong to a different etcd cluster.
     private bool KnowsMembers(InspectedHost host) => ClusterId is not null && host.Etcd.Settings?["name"] == host.Member.Name
         && TrustsStagedCa(host) == true
         && Hosts.Any(h => h.ClusterId == ClusterId && host.KnownMembers.Contains((h.Member.Name, h.Member.PeerUrl(Topology))));

@@ -30,8 +30,8 @@ internal static class FreshnessRule
     }
 
     /// <summary>
-    /// Refuses a command if the cluster has members on hosts that the outdated topology does not list. A cluster that has moved to such
-    /// hosts would appear to be lost although it is running. Restoring the cluster from a backup would then start a second cluster.
+    /// Refuses a command if the topology is outdated and lacks some of the cluster's current members. With such a topology, a running
+    /// cluster that has moved to other hosts would appear to be lost. Restoring it from a backup would then start a second cluster.
     /// </summary>
     public static EtcdHaException? OfUnlistedMembers(ClusterFacts facts, ChangeRequest request)
     {
@@ -74,9 +74,8 @@ internal static class FreshnessRule
             : [];
     }
 
-    // Detects an outdated staging folder by comparing its certificates with the certificates on all hosts. Comparing only the hosts that
-    // the command changes would not be enough. For example, the host of a member under repair may have lost its certificates, so that host
-    // has nothing to compare.
+    // Detects an outdated staging folder by comparing its certificates with the certificates on the hosts. All hosts are compared, not only
+    // those that the command changes, because those may have no certificates. For example, a member under repair may have lost its files.
     private static IEnumerable<string> Certificates(ClusterFacts facts, ClusterOperation operation)
     {
         bool issuesNewOnes = operation is RenewCertificates or RotateCa;
@@ -99,9 +98,9 @@ internal static class FreshnessRule
                 || CertificateChecks.ExtraSansAndUsages(placed.Pem, KubeadmCertificates.LeafOf(facts.Topology, host.Member, name)).Any());
     }
 
-    // Finds settings that another operator changed on the hosts. A setting is reported if its value on a host differs from the topology,
-    // unless the current operator edited the setting in the topology. To detect such edits, the topology is compared with the last applied
-    // topology, which is stored in the staging folder.
+    // Finds settings that another operator changed on the hosts. A setting is reported if its value on a host differs from the topology.
+    // Settings that the current operator edited in the topology are not reported. To recognize those edits, this method compares the
+    // topology with the staging folder's copy of the last applied topology.
     private static IEnumerable<string> ChangedSettings(ClusterFacts facts, ClusterOperation operation)
     {
         EtcdTopology topology = facts.Topology;
@@ -134,14 +133,13 @@ internal static class FreshnessRule
     {
         Auxiliary or Restore => [],
 
-        // If the command adds, removes, repairs or changes a member, check only that the members have the same names in the topology as in
-        // etcd's member list. Do not compare the members' peer URLs here, because the URLs may differ after an interrupted membership
-        // change. Each of these commands checks the peer URLs later.
+        // For a command that adds, removes, repairs or changes a member, compare only the member names in the topology with etcd's member
+        // list. The peer URLs may legitimately differ after an interrupted membership change, so the command itself checks them later.
         AddMember or RemoveMember or RepairMember or ChangeMember => facts.Topology.Members
             .Where(m => request.Operation is not ChangeMember || !request.IsTarget(m)).Select(m => Renamed(facts, m)).OfType<string>(),
 
-        // These operations do not write the list of members to any host, so they can run with an outdated topology. Check only the members
-        // that the operation acts on. For each such member, the name and address in the topology must match etcd's member list.
+        // The operations in the next line can run with an outdated topology, because they do not write the member list to any host. Compare
+        // only the members that the operation acts on: their names and addresses in the topology must match etcd's member list.
         Operate or Stop or UninstallCluster or ConfigureKubelet
             => request.Targets.Select(m => Renamed(facts, m) ?? Moved(facts, m)).OfType<string>(),
         _ => MemberDifferences(facts),

@@ -26,8 +26,8 @@ internal static class HostIdentityRule
         => facts.RoleOf(host) switch
         {
             // If a member's host now belongs to a different etcd cluster, refuse every command except Remove-EtcdMember and
-            // Repair-EtcdMember. These two cmdlets are needed to remove that member from this cluster's member list. They must do so
-            // without connecting to the member's host.
+            // Repair-EtcdMember. These two cmdlets are allowed because the operator needs them to remove the member from this cluster's
+            // member list. In this situation, the two cmdlets must not connect to the member's host.
             HostRole.Foreign => operation is RemoveMember or RepairMember ? null : OfForeignHost(facts, host),
             HostRole.Leftover when host.IsInstalled
                 && operation is not (Auxiliary or Stop or UninstallCluster or RemoveMember or RepairMember or Restore)

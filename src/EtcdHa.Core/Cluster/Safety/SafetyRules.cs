@@ -2,7 +2,7 @@ using EtcdHa.Core.Cluster.Quorum;
 
 namespace EtcdHa.Core.Cluster.Safety;
 
-/// <summary>Decides whether a command may change a cluster at all, before it makes its first change.</summary>
+/// <summary>The safety checks that a command must pass before it makes its first change to a cluster.</summary>
 internal static class SafetyRules
 {
     /// <summary>Returns the error of the first safety rule that forbids the requested change; null if no rule forbids it.</summary>
@@ -22,8 +22,8 @@ internal static class SafetyRules
             ?? FreshnessRule.OfContent(facts, request)
             ?? BootstrapRule.OfMember(facts, request);
 
-    // Checks that etcd could start safely on each member's host (see NextStartRule), before the command changes anything. The quorum guard
-    // makes the same check just before it stops or starts a member, but by then the command may already have made other changes.
+    // Checks that etcd could start safely on each member's host (see NextStartRule). The quorum guard repeats this check just before it
+    // stops or starts a member. Checking here as well lets the command fail before it has changed anything.
     private static EtcdHostException? OfNextStart(ClusterFacts facts, ChangeRequest request)
     {
         NextStartRule.Check? check = request.Operation switch

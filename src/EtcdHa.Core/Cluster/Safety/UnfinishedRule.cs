@@ -8,8 +8,8 @@ using static EtcdHa.Core.Cluster.Safety.ClusterOperation;
 namespace EtcdHa.Core.Cluster.Safety;
 
 /// <summary>
-/// Refuses commands that conflict with an unfinished restore, upgrade, CA rotation or member change. The error names the command that
-/// finishes the operation.
+/// Refuses commands that conflict with an unfinished restore, upgrade, CA rotation or membership change. The error message shows the
+/// operator which command to run to finish that operation.
 /// </summary>
 internal static class UnfinishedRule
 {
@@ -26,8 +26,8 @@ internal static class UnfinishedRule
             return false;
         }
 
-        // An interrupted restore no longer counts as in progress if a quorum of hosts still has the etcd data from before the restore. The
-        // original cluster can then be started again. This can happen when hosts that were considered lost come back.
+        // Ignore an interrupted restore if a quorum of hosts still has the etcd data from before the restore, because those hosts can start
+        // the original cluster again. For example, hosts that were considered lost may have come back with their data.
         string[] restored = [.. marked.Select(h => ClusterIdOf(facts.Topology, h.Restore!))];
         return !facts.Hosts.Where(h => h.ClusterId is { } id && !restored.Contains(id)).GroupBy(h => h.ClusterId)
             .Any(group => group.Count() >= facts.Quorum);
@@ -62,16 +62,17 @@ internal static class UnfinishedRule
 
     private static EtcdClusterException? OfCaRotation(ClusterFacts facts, ChangeRequest request)
     {
-        // -AbandonUnfinished allows a new CA rotation while an earlier rotation is unfinished. This switch is the only way to recover if
-        // the earlier rotation's staging folder is lost. EtcdHa never abandons a rotation automatically, because an abandoned rotation can
-        // be neither finished nor undone. Also, a staging folder may only seem lost because the operator mistyped its path.
+        // With -AbandonUnfinished, the operator may start a new CA rotation although an earlier rotation is unfinished. This is the only
+        // way to recover if the earlier rotation's staging folder is lost. EtcdHa requires the switch for two reasons. First, an abandoned
+        // rotation can never be finished or undone. Second, the staging folder might not be lost at all, because the operator might have
+        // mistyped its path.
         if (request.MayAbandonRotation)
         {
             return null;
         }
 
-        // During an unfinished CA rotation, allow most commands if they use the same staging folder as the rotation. The rotation keeps the
-        // certificates in that folder consistent with the certificates on the hosts, so using that folder is safe.
+        // During an unfinished CA rotation, most commands are allowed if they use the staging folder in which the rotation was started.
+        // This is safe, because the certificates in that folder are consistent with the certificates on the hosts.
         bool isRefused = facts.Staged.IsRotatingCa
             ? request.Operation is Upgrade or AddMember or ChangeMember
             : request.Operation is not ScheduleBackups && Recorded(facts, OperationKind.CaRotation) is not null
@@ -103,7 +104,8 @@ internal static class UnfinishedRule
         bool keepsRollback = facts.Members.Any(h => !request.IsTarget(h.Member) && h.Version is { } version && version != desired);
         return keepsRollback || request.MayFinishUpgrade ? null
             : Unfinished(
-                facts, "upgrade", $"{finish} (or, if the member is lost, repeat the current command with -FinishUpgrade)",
+                facts, "upgrade",
+                $"{finish} (or, if the last member with the old etcd version is lost, repeat the current command with -FinishUpgrade)",
                 "Update-EtcdCluster -Undo");
     }
 

@@ -86,8 +86,8 @@ internal static partial class KubeadmConfigImport
         return match.Groups[1].Value;
     }
 
-    // Returns the API version (such as v1beta4) of the imported kubeadm configuration file. The caller may have specified a Kubernetes
-    // version whose kubeadm does not support that API version. In that case, this method adds a warning and returns null.
+    // Returns the API version, such as v1beta4, of an imported kubeadm configuration file. If the user specified a Kubernetes version and
+    // that version of kubeadm does not support the file's API version, this method adds a warning and returns null.
     private static string? ApiVersion(KubeadmConfigFile file, string version, bool isGiven, List<string> warnings)
     {
         string api = file.Config.ApiVersion;
@@ -147,15 +147,16 @@ internal static partial class KubeadmConfigImport
         };
     }
 
-    // Returns the list items, such as extra arguments, that have the same name and values in every member's kubeadm configuration.
+    // Compares one list, such as the extra etcd arguments, across all members' kubeadm configurations. Returns the items that have the same
+    // name and values for every member.
     private static T[] SharedItems<T>(KubeadmMember[] members, Func<KubeadmMember, IEnumerable<T>> list, Func<T, string> name)
     {
         ILookup<string, T>[] all = [.. members.Select(m => list(m).ToLookup(name))];
         return [.. list(members[0]).Where(item => all.All(l => l[name(item)].SequenceEqual(all[0][name(item)])))];
     }
 
-    // Returns the longest sequence of items with which all the given lists end. The caller uses this to find the certificate SANs that all
-    // members share, because shared SANs come last in each member's list of SANs.
+    // Returns the longest common suffix of the given lists. The caller uses this method to find the certificate SANs that all members
+    // share, because the shared SANs are at the end of each member's SAN list.
     private static string[] CommonSuffix(IEnumerable<IReadOnlyList<string>> lists)
     {
         IReadOnlyList<string>[] all = [.. lists];
@@ -182,8 +183,8 @@ internal static partial class KubeadmConfigImport
         {
             warnings.Add(
                 $"{file.Source}: InitConfiguration lacks the node name or the advertise address, so the topology takes the member's name "
-                + "and address from initial-cluster. With this file, kubeadm itself would issue certificates for the name or address "
-                + "of whichever machine runs kubeadm (kubernetes/website#31287).");
+                + "and address from initial-cluster. If you run kubeadm with this file, kubeadm issues certificates for the name or "
+                + "address of the machine that it runs on (see kubernetes/website#31287).");
         }
 
         string[] missing = [.. topology.Members.Select(m => m.Name).Except(members.Select(m => m.Name))];

@@ -127,8 +127,8 @@ internal sealed class KubeadmConfigReader
         }
     }
 
-    // Reads extraArgs. In v1beta1 to v1beta3, extraArgs is a map, which is sorted by name as kubeadm does. In v1beta4, it is a list, which
-    // keeps its order.
+    // Reads the extraArgs field of a kubeadm configuration. In API versions v1beta1 to v1beta3, the field is a map, and this method sorts
+    // its entries by name, as kubeadm does. In v1beta4, the field is a list, and this method keeps the list's order.
     private EtcdNameValue[] ExtraArgs(YamlMapReader local) => _fields.ApiVersion == KubeadmApiVersions.WithLists
         ? [.. local.Maps("extraArgs", "extra argument", TopologyFileFields.NameValue)
             .Select(a => new EtcdNameValue(a.RequiredText("name"), a.Text("value") ?? ""))]

@@ -42,7 +42,10 @@ internal static class KubeadmConfigWriter
         return yaml.ToString();
     }
 
-    /// <summary>Rejects a request to omit InitConfiguration, unless the topology's kubeadm API version is v1beta1 or v1beta2.</summary>
+    /// <summary>
+    /// Throws if the caller wants a kubeadm configuration without the InitConfiguration document, but the topology's kubeadm API version
+    /// requires that document. Only v1beta1 and v1beta2 allow it to be omitted.
+    /// </summary>
     /// <exception cref="EtcdTopologyException"><c>ClusterConfigurationOnlyUnsupported</c>.</exception>
     public static void CheckShape(EtcdTopology topology, bool clusterConfigurationOnly)
     {

@@ -15,8 +15,8 @@ internal sealed record KubeadmDocuments
     private static readonly string[] OtherKinds = ["JoinConfiguration", "ResetConfiguration", "UpgradeConfiguration", "ClusterStatus"];
 
     /// <summary>
-    /// Maps each obsolete kubeadm API version to the last kubeadm release that can migrate a configuration file from it (kubeadm
-    /// util/config/common.go).
+    /// Maps each obsolete kubeadm API version to the last kubeadm release that can still migrate configuration files in that API version.
+    /// The values come from util/config/common.go in kubeadm's source.
     /// </summary>
     private static readonly Dictionary<string, string> LastReader = new(StringComparer.Ordinal)
     {

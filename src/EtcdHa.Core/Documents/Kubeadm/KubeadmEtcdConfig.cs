@@ -19,7 +19,10 @@ internal sealed record KubeadmEtcdConfig
     /// </summary>
     public bool HasLists => ApiVersion == KubeadmApiVersions.WithLists;
 
-    /// <summary>The node name, trimmed and in lower case as in kubeadm. If null, kubeadm uses the name of the machine it runs on.</summary>
+    /// <summary>
+    /// The node name, trimmed and converted to lower case as kubeadm does. If the value is null, kubeadm uses the host name of the machine
+    /// on which kubeadm runs.
+    /// </summary>
     public string? NodeName { get; init; }
 
     /// <summary>

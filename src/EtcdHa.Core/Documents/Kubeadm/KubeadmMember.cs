@@ -126,15 +126,16 @@ internal sealed class KubeadmMember
         }
     }
 
-    // Returns a warning if an etcd argument in a kubeadm configuration file differs harmlessly from the value that EtcdHa generates.
-    // Returns null if the difference is not known to be harmless. Harmless differences are common in clusters that were built or expanded
-    // manually.
+    // Returns a warning if an etcd argument in a kubeadm configuration file differs from the value that EtcdHa generates, and the
+    // difference is known to be harmless. Returns null for any other difference. Manually built clusters often have harmless differences,
+    // such as an additional loopback listener.
     private static string? HarmlessDifferenceWarning(string name, string[] values, string expected) => name switch
     {
-        "initial-cluster-state" when values is ["existing"] => "is 'existing'. etcd uses this setting only on a member's first start.",
+        "initial-cluster-state" when values is ["existing"]
+            => "is 'existing'. The value is harmless, because etcd uses this setting only on a member's first start.",
         "listen-client-urls" or "listen-peer-urls" when values is [var only]
             && MemberUrl.Parse(only) is { Host: "0.0.0.0" or "::" } url && MemberUrl.Parse(expected)! with { Host = url.Host } == url
-            => $"is {only}. etcd will listen only on {expected}, as in the kubeadm HA etcd guide.",
+            => $"is {only}. With the imported topology, etcd will listen only on {expected}, as in the kubeadm HA etcd guide.",
         "listen-client-urls" when values.Contains(expected) && values.Where(v => v != expected).ToArray() is [_, ..] others
             && others.All(o => MemberUrl.Parse(o)?.Host is "127.0.0.1" or "::1" or "localhost")
             => $"also includes {string.Join(" and ", others)}. etcd will listen only on {expected}, as in the kubeadm HA etcd guide.",

@@ -13,7 +13,8 @@ internal sealed record KubeletSettings(
     string? ContainerRuntimeEndpoint = KubeletSettings.GuideEndpoint)
 {
     /// <summary>
-    /// The cgroup driver that the kubeadm HA etcd guide has used since Kubernetes 1.15. The kubelet's own default is cgroupfs.
+    /// The cgroup driver that the kubeadm HA etcd guide configures for the kubelet in Kubernetes 1.15 and later. Without this setting, the
+    /// kubelet would use cgroupfs.
     /// </summary>
     public const string GuideCgroupDriver = "systemd";
 

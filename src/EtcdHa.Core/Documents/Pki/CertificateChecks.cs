@@ -45,8 +45,8 @@ internal static class CertificateChecks
             WhyNotSignedBy(certificate, caPem),
             // Check that the private key matches the certificate, because etcd rejects a mismatch (X509KeyPair in Go's crypto/tls).
             WrongKey(certificate, key),
-            // Check the certificate's key algorithm. This check is stricter than etcd, which rejects a key algorithm only if the key uses
-            // an unsupported elliptic curve (parsePublicKey in Go's crypto/x509).
+            // Check the certificate's key algorithm. etcd itself is less strict, and rejects only keys on unsupported elliptic curves
+            // (parsePublicKey in Go's crypto/x509).
             WrongAlgorithm(certificate, expected),
             // Check for unknown critical extensions, because etcd rejects a certificate that has one (processExtensions and isValid in Go's
             // crypto/x509).
@@ -70,8 +70,8 @@ internal static class CertificateChecks
 
     /// <summary>
     /// Returns a description of each problem with a certificate signing request. The list is empty if the request is valid. The request's
-    /// subject, SANs and key usages must match <paramref name="profile"/> exactly, because a CA would also sign a request with wrong
-    /// values. For a certificate that is already signed, <see cref="CheckLeaf"/> is less strict and tolerates additional values.
+    /// subject, SANs and key usages must match <paramref name="profile"/> exactly, because a CA might sign wrong values without noticing.
+    /// In contrast, <see cref="CheckLeaf"/> allows a signed certificate to have additional SANs and key usages.
     /// </summary>
     public static IReadOnlyList<string> CheckRequest(string requestPem, CertificateKey key, CertificateProfile profile)
     {
@@ -125,8 +125,8 @@ internal static class CertificateChecks
             // Check that every certificate in the CA file can be parsed, because etcd parses all of them when it loads the file
             // (tlsutil.NewCertPool).
             .. CertificateDocument.ReadAll(certificatePem).Select(BundleEntryProblem),
-            // Reject a CA with an unsupported or weak key. EtcdHa is stricter than etcd here: etcd rejects only keys on unsupported
-            // elliptic curves (parsePublicKey in Go's crypto/x509).
+            // Reject a CA whose key is weak or uses an unsupported algorithm. etcd itself is less strict, and rejects only keys on
+            // unsupported elliptic curves (parsePublicKey in Go's crypto/x509).
             certificate.HasUnsupportedKey || certificate.IsWeak
                 ? new(EtcdError.KeyAlgorithmUnsupported, $"key algorithm {certificate.KeyAlgorithmName} is not supported")
                 : null,

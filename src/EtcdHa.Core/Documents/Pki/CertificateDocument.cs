@@ -78,7 +78,7 @@ internal sealed class CertificateDocument
     /// </summary>
     public bool HasUnsupportedKey => _publicKeyInfo is null;
 
-    /// <summary>Whether the certificate has a weak key, which means an RSA key shorter than 2048 bits.</summary>
+    /// <summary>Whether the certificate has an RSA key that is shorter than 2048 bits.</summary>
     public bool IsWeak { get; }
 
     public ExtensionValues Extensions { get; }
@@ -99,7 +99,7 @@ internal sealed class CertificateDocument
     private static string FoundBlockSuffix(ReadOnlySpan<char> pem)
         => PemEncoding.TryFind(pem, out PemFields block) ? $" (found {pem[block.Label]})" : "";
 
-    /// <summary>Reads every certificate in PEM text. A damaged certificate is returned as null.</summary>
+    /// <summary>Parses all certificates in PEM text. The returned list contains null in place of each damaged certificate.</summary>
     public static IReadOnlyList<CertificateDocument?> ReadAll(string pem) => [.. Pem.Certificates(pem).Select(Read)];
 
     private static CertificateDocument? Read(byte[] der)
@@ -190,7 +190,7 @@ internal sealed class CertificateDocument
         }
         catch (CryptographicException)
         {
-            // Return no key. This exception means that the operating system does not support the elliptic curve of the certificate's key.
+            // The certificate's public key cannot be loaded, because the operating system does not support the key's elliptic curve.
             return null;
         }
     }

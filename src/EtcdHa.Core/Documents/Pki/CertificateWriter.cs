@@ -33,7 +33,8 @@ internal sealed class CertificateWriter
     public byte[]? SubjectKeyIdentifier { get; init; }
 
     /// <summary>
-    /// For a leaf certificate, the subject key identifier of the CA that signs it. Null if that CA has no key identifier.
+    /// The authority key identifier to write into a leaf certificate. It equals the subject key identifier of the signing CA, and is null
+    /// if that CA has none.
     /// </summary>
     public byte[]? AuthorityKeyIdentifier { get; init; }
 

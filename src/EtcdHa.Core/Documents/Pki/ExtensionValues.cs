@@ -24,7 +24,9 @@ internal sealed record ExtensionValues
     /// <summary>The names that a CA may sign for, or null if there is no restriction.</summary>
     public NameConstraints? NameConstraints { get; private init; }
 
-    /// <summary>The critical extensions that Go does not support. etcd rejects a certificate that has any.</summary>
+    /// <summary>
+    /// The certificate's critical X.509 extensions that Go does not support. If this list is not empty, etcd rejects the certificate.
+    /// </summary>
     public IReadOnlyList<string> UnknownCritical { get; private init; } = [];
 
     public byte[]? SubjectKeyIdentifier { get; private init; }

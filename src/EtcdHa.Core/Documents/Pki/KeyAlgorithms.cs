@@ -65,7 +65,7 @@ internal static class KeyAlgorithms
             return null;
         }
 
-        // Windows identifies curves by name, without an object identifier.
+        // On Windows, an elliptic curve can have a name but no object identifier (OID). In that case, look up the OID by the name.
         return curve.Oid.Value ?? curve.Oid.FriendlyName switch
         {
             "nistP256" or "ECDSA_P256" => NistP256,

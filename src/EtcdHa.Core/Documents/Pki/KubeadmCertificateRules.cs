@@ -89,8 +89,8 @@ internal sealed record KubeadmCertificateRules
     /// <exception cref="EtcdTopologyException"><c>KubernetesVersionInvalid</c>.</exception>
     public static KubeadmCertificateRules Of(EtcdTopology topology) => Of(KubernetesVersion.Parse(topology.KubernetesVersion));
 
-    // Checks whether the given Kubernetes version includes a change to kubeadm. The parameter "first" is the Kubernetes minor version that
-    // introduced the change. The parameter "backports" lists the patch releases of older minor versions that also received the change.
+    // Checks whether kubeadm of the given Kubernetes version has a particular feature. "first" is the Kubernetes minor version that
+    // introduced the feature. "backports" lists the patch releases in which older minor versions received the feature.
     private static bool IsSince(KubernetesVersion version, int first, params (int Minor, int Patch)[] backports)
         => version.IsSince(first) || backports.Any(b => version.Major == 1 && version.Minor == b.Minor && version.Patch >= b.Patch);
 }

@@ -4,7 +4,8 @@ using System.Net;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// The permitted and excluded DNS names and IP addresses of a CA (RFC 5280, 4.2.1.10), interpreted as in Go's crypto/x509.
+/// The name constraints of a CA: the DNS names and IP addresses for which the CA may or may not issue certificates (RFC 5280, 4.2.1.10).
+/// The constraints are interpreted as in Go's crypto/x509.
 /// </summary>
 internal sealed class NameConstraints
 {
@@ -12,8 +13,8 @@ internal sealed class NameConstraints
     private readonly List<Subtree> _excluded = [];
 
     /// <summary>
-    /// Whether the CA's name constraints extension restricts name types that Go does not check, such as directory names. Go rejects such an
-    /// extension if the extension is marked critical.
+    /// Whether the CA has name constraints of a type that Go does not support, such as directory names. In that case, Go rejects the name
+    /// constraints extension if it is marked critical.
     /// </summary>
     public bool HasOtherKinds { get; }
 

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>Object identifiers of RFC 5280 that kubeadm's certificates carry.</summary>
+/// <summary>The X.509 object identifiers (OIDs) from RFC 5280 that appear in kubeadm's certificates.</summary>
 internal static class Oids
 {
     public const string CommonName = "2.5.4.3";
@@ -26,6 +26,9 @@ internal static class Oids
         "2.5.29.31", "2.5.29.32", "2.5.29.33", "2.5.29.36", "2.5.29.54",
     };
 
-    /// <summary>The PKCS#9 attribute that holds the requested extensions in a certificate request.</summary>
+    /// <summary>
+    /// The OID of the PKCS#9 attribute extensionRequest. In a certificate signing request, this attribute lists the X.509 extensions that
+    /// the certificate should have.
+    /// </summary>
     public const string ExtensionRequest = "1.2.840.113549.1.9.14";
 }

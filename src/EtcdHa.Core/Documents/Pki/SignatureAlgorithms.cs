@@ -3,7 +3,9 @@ using System.Security.Cryptography;
 
 namespace EtcdHa.Core.Documents.Pki;
 
-/// <summary>The signature algorithms Go's crypto/x509 chooses and accepts for RSA and ECDSA keys.</summary>
+/// <summary>
+/// Implements the certificate signature algorithms that Go's crypto/x509 package uses and accepts for RSA and ECDSA keys.
+/// </summary>
 internal static class SignatureAlgorithms
 {
     private const string Sha256Rsa = "1.2.840.113549.1.1.11";

@@ -4,8 +4,9 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.Pki;
 
 /// <summary>
-/// Normalizes SANs as kubeadm does (pkiutil <c>appendSANsToAltNames</c>, <c>RemoveDuplicateAltNames</c>). DNS names are sorted and
-/// deduplicated. IP addresses are deduplicated and keep their order. Before 1.19, kubeadm left both lists unchanged.
+/// Normalizes a certificate's SANs in the same way as kubeadm. DNS names are sorted and deduplicated. IP addresses are deduplicated but not
+/// sorted. kubeadm versions before 1.19 did not normalize SANs. See <c>appendSANsToAltNames</c> and <c>RemoveDuplicateAltNames</c> in
+/// kubeadm's pkiutil package.
 /// </summary>
 internal static class SubjectAlternativeNames
 {

@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Documents.Snapshots;
 /// </summary>
 internal sealed class BoltDatabase
 {
-    // The maximum size in bytes of a bbolt page that this reader accepts. bbolt may put four key-value pairs on one page, regardless of
-    // their size. etcd recommends at most 10 MiB per request, so this maximum leaves room for four pairs of 10 MiB each.
+    // The largest page size, in bytes, that EtcdHa accepts when it reads a bbolt database. bbolt may put four key-value pairs on one page,
+    // however large they are. etcd's recommended maximum request size is 10 MiB, so this limit allows for four pairs of that size.
     private const int MaxPageLength = 48 << 20;
 
     // The maximum size in bytes of a branch page (an inner node of bbolt's B+ tree) that this reader accepts. A valid branch page is small,
@@ -82,7 +82,7 @@ internal sealed class BoltDatabase
         return buckets;
     }
 
-    /// <summary>Reads a bucket's entries in key order.</summary>
+    /// <summary>Reads the key-value pairs of one bucket in etcd's bbolt database, in key order.</summary>
     /// <param name="onlyEnd">Whether to read only the entries on the bucket's last page.</param>
     /// <exception cref="SnapshotDamageException">The database is damaged.</exception>
     public void Read(Bucket bucket, EntryAction visit, bool onlyEnd = false)
@@ -140,7 +140,7 @@ internal sealed class BoltDatabase
 
         if (count > (ulong)(free.Length / sizeof(ulong)))
         {
-            throw SnapshotDamageException.Malformed(id, "has a freelist whose entry count is too large for the page size");
+            throw SnapshotDamageException.Malformed(id, "has a bbolt freelist that declares more entries than the page can hold");
         }
 
         var known = new BitArray(_used);
@@ -220,7 +220,7 @@ internal sealed class BoltDatabase
         if (!isItself || length > MaxPageLength)
         {
             throw SnapshotDamageException.Malformed(
-                id, isItself ? "is larger than a page of an etcd database can be" : "has the wrong page ID");
+                id, isItself ? "exceeds the maximum page size of an etcd database" : "has the wrong page ID");
         }
 
         Claim(_used, id + 1, more);

@@ -3,7 +3,8 @@ using System.Buffers.Binary;
 namespace EtcdHa.Core.Documents.Snapshots;
 
 /// <summary>
-/// Enumerates the elements of a bbolt page, including its overflow pages. Throws on an element that is out of bounds or out of order.
+/// Enumerates the entries in one page of etcd's bbolt database, including the page's overflow pages. Throws if an entry is out of bounds or
+/// if the keys are not sorted.
 /// </summary>
 internal ref struct BoltPage
 {
@@ -66,7 +67,7 @@ internal ref struct BoltPage
         int start = HeaderLength + (_next * ElementLength);
         if (start + ElementLength > Bytes.Length)
         {
-            throw SnapshotDamageException.Malformed(Id, "has an entry count that is too large for the size of the database page");
+            throw SnapshotDamageException.Malformed(Id, "declares more entries than the database page can hold");
         }
 
         ReadOnlySpan<byte> element = Bytes[start..];

@@ -6,8 +6,8 @@ namespace EtcdHa.Core.Documents.Snapshots;
 internal sealed record DataPosition(long Revision, ulong? Index, ulong? Term)
 {
     /// <summary>
-    /// Returns the revision, Raft index and Raft term of a snapshot. The revision is the higher of two values: the revision of the
-    /// snapshot's newest entry, and its compaction revision. The compaction revision is higher if a compaction removed the newest entries.
+    /// Returns the etcd revision, Raft index and Raft term of a snapshot. The revision is normally that of the snapshot's newest entry. If
+    /// a compaction removed the newest entries, the compaction revision is higher, and is returned instead.
     /// </summary>
     public static DataPosition Of(EtcdSnapshot snapshot)
         => new(Math.Max(snapshot.Revision ?? 0, snapshot.CompactRevision ?? 0), snapshot.ConsistentIndex, snapshot.Term);

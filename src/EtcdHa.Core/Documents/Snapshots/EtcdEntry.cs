@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace EtcdHa.Core.Documents.Snapshots;
 
-/// <summary>An entry in the <c>key</c> bucket: the change to one key at one revision (etcd: mvcc/revision.go, mvccpb.KeyValue).</summary>
+/// <summary>
+/// One entry in the <c>key</c> bucket of etcd's database. An entry records the change to one etcd key at one revision (see mvcc/revision.go
+/// and mvccpb.KeyValue in etcd's source).
+/// </summary>
 internal readonly ref struct EtcdEntry
 {
     private const int RevisionLength = 17;

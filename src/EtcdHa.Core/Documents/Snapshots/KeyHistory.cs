@@ -33,8 +33,8 @@ internal sealed class KeyHistory
         (_snapshot, _revision, _cancellationToken) = (snapshot, revision, cancellationToken);
         _outdated = new BitArray(checked((int)entries));
 
-        // Choose the size of the hash table that holds the snapshot's etcd keys. At least a quarter of the table must stay free. If the
-        // snapshot has too many keys for the table, read the snapshot in several passes, each of which handles some of the keys.
+        // Size the hash table for the snapshot's etcd keys so that at least a quarter of its slots stay free. If the keys do not fit into
+        // the largest allowed table, split the keys into groups, and read the snapshot once for each group.
         int slots = (int)Math.Min(MaxSlots, Math.Max(4, BitOperations.RoundUpToPowerOf2((ulong)entries * 2)));
         int parts = (int)(entries / (slots / 4 * 3L)) + 1;
         ulong[] hashes = new ulong[slots];
@@ -55,9 +55,9 @@ internal sealed class KeyHistory
     /// Computes the hash of the snapshot's keys and values in the same way as etcd's HashKV call (mvcc/hash.go). The hash covers the data
     /// up to the etcd revision that was passed to the constructor.
     /// </summary>
-    /// <param name="compactRevision">The revision at which a member last compacted its data, or null if that member has never compacted.
-    /// The result can then be compared with that member's HashKV result. The member may have compacted after the snapshot was
-    /// taken.</param>
+    /// <param name="compactRevision">The compact revision of the member whose hash will be compared with the result; null if that member
+    /// has never compacted its data. The caller must supply this value, because the member may have compacted its data after the snapshot
+    /// was taken.</param>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public uint Hash(long? compactRevision)
     {
@@ -65,9 +65,8 @@ internal sealed class KeyHistory
         hash.Append("key"u8);
         Read((number, key, value) =>
         {
-            // Hash the same key versions as etcd's HashKV call, so that this hash can be compared with etcd's. HashKV skips key versions
-            // that have been compacted, even if they are still in the database file. Exception: if every key has been deleted, HashKV
-            // includes the compacted versions.
+            // Skip compacted key versions that are still in the database file, because etcd's HashKV call skips them and the two hashes
+            // must match. However, if every key has been deleted, HashKV includes the compacted versions, so this method includes them too.
             (long revision, bool isDeletion) = EtcdEntry.ReadRevision(key);
             bool isCompacted = (revision <= compactRevision && _outdated[number] && (Keys > 0 || _hasEmptyKey))
                 || (revision == compactRevision && isDeletion);
@@ -80,9 +79,9 @@ internal sealed class KeyHistory
         return hash.Value;
     }
 
-    // Finds the newest version of each etcd key in the snapshot. The results go into a hash table that consists of two parallel arrays.
-    // "hashes" holds the hash of each key. "newest" holds the position of the key's newest version in the snapshot, or -1 if the key was
-    // deleted.
+    // Finds the newest version of each etcd key in the snapshot, and stores the results in a hash table of two parallel arrays. The array
+    // "hashes" holds the hash of each key. The array "newest" holds the position of the key's newest version in the snapshot, or -1 if the
+    // key was deleted.
     private void Find(int part, int parts, ulong[] hashes, int[] newest)
     {
         Read((number, revision, record) =>

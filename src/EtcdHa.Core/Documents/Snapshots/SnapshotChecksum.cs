@@ -9,8 +9,9 @@ internal static class SnapshotChecksum
     // SHA-256 checksum (etcd: etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private const int SectorLength = 512;
 
-    // The maximum number of empty bbolt transactions that checksum verification tolerates in a snapshot file. A tool adds empty
-    // transactions when it opens the saved snapshot for writing. For example, etcdutl hashkv adds one or two.
+    // A tool that opens a saved snapshot for writing adds empty database transactions to the file, so the file no longer matches its
+    // checksum. For example, etcdutl hashkv adds one or two transactions. Checksum verification tolerates up to this many empty
+    // transactions.
     private const int MaxTransactions = 4;
 
     /// <summary>Hashes a snapshot file, and verifies the checksum at the end of the file.</summary>
@@ -57,9 +58,9 @@ internal static class SnapshotChecksum
         {
             for (int i = 0; i < hashes.Length; i++)
             {
-                // Reconstruct the snapshot's two bbolt meta pages as they were when the snapshot was saved. Their original transaction IDs
-                // are unknown, so each loop iteration tries a different pair of IDs. In a newly saved snapshot, the second page's ID is one
-                // less than the first page's ID.
+                // A snapshot's database file starts with two header pages (bbolt meta pages), and each page holds a transaction ID. The IDs
+                // from the time when the snapshot was saved are unknown, so try a different pair of IDs in each loop iteration. In a newly
+                // saved snapshot, the second page's ID is one less than the first page's ID.
                 BoltMeta.Renumber(pages, newest - (ulong)i);
                 BoltMeta.Renumber(pages.AsSpan(first.PageSize), newest - (ulong)i - 1);
                 hashes[i].AppendData(pages);

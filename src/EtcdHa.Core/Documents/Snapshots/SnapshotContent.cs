@@ -27,8 +27,8 @@ internal sealed class SnapshotContent
 
     /// <summary>Reads the whole etcd database in a snapshot file, in a single pass.</summary>
     /// <param name="file">A seekable stream with the snapshot.</param>
-    /// <param name="snapshot">A description of the snapshot file, without the properties that come from the database.</param>
-    /// <returns>A copy of <paramref name="snapshot"/> that includes the properties from the database, such as the data hash.</returns>
+    /// <param name="snapshot">The facts that are already known about the snapshot file, such as its path.</param>
+    /// <returns>A copy of <paramref name="snapshot"/> that also has the values read from the database, such as the data hash.</returns>
     /// <exception cref="SnapshotDamageException">The snapshot is damaged.</exception>
     public static EtcdSnapshot Read(Stream file, EtcdSnapshot snapshot, CancellationToken cancellationToken)
     {

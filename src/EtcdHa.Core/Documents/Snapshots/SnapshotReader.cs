@@ -1,7 +1,8 @@
 namespace EtcdHa.Core.Documents.Snapshots;
 
 /// <summary>
-/// Verifies a snapshot file without etcd's tools. It reads the file in several passes and needs little memory at any file size.
+/// Verifies a snapshot file without etcd's tools. This class reads the file in several passes, so it needs little memory even for a large
+/// file.
 /// </summary>
 internal static class SnapshotReader
 {

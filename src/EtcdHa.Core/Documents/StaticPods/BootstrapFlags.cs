@@ -23,8 +23,8 @@ internal static class BootstrapFlags
             return desired;
         }
 
-        // Give etcd's flags the same order as in the host's current manifest, because reordering the flags restarts the pod. A manifest
-        // update that changes only comments or formatting then causes no restart.
+        // Sort etcd's flags in the new manifest into the same order as in the host's current manifest. If the two manifests differ only in
+        // comments or formatting, a different flag order would restart the pod needlessly.
         string ordered = FlagOrder.Like(desired, found);
         return (topology.ClusterId is null ? InitialClusterState.AreEquivalent(ordered, found) : AreEquivalent(desired, found)) ? found
             : ManifestDifference.IsSamePod(ordered, found) ? ordered

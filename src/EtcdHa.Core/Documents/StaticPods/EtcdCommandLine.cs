@@ -86,8 +86,8 @@ internal sealed class EtcdCommandLine
         }
     }
 
-    // Checks whether the value of a Boolean flag means true. Only an empty value, or a value that Go or YAML reads as false, means false.
-    // An unexpanded variable such as $(FLAG) therefore counts as true.
+    // Checks whether a Boolean etcd flag is turned on. The flag is off if its value is missing, is empty, or is a Go or YAML spelling of
+    // false, such as "0" or "no". Any other value counts as on, including an unexpanded variable such as $(FLAG).
     private static bool IsOn(string? value)
         => value?.ToUpperInvariant() is not (null or "" or "0" or "F" or "FALSE" or "N" or "NO" or "OFF");
 

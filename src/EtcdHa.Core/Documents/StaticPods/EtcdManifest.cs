@@ -3,13 +3,13 @@ using EtcdHa.Core.Documents.Kubeadm;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// Writes the etcd static pod manifest. The manifest is byte for byte the same as the output of <c>kubeadm init phase etcd local</c>
-/// (kubeadm source: phases/etcd/local.go). This holds when kubeadm has the topology's Kubernetes version and reads the configuration file
-/// that <see cref="KubeadmConfigWriter"/> writes.
+/// Generates the etcd static pod manifest, byte for byte as <c>kubeadm init phase etcd local</c> does (kubeadm source:
+/// phases/etcd/local.go). To get the same output from kubeadm, use the topology's Kubernetes version and the configuration file from
+/// <see cref="KubeadmConfigWriter"/>.
 /// </summary>
 internal static class EtcdManifest
 {
-    /// <summary>Returns the text of <c>etcd.yaml</c>, with LF line endings.</summary>
+    /// <summary>Returns the text of a member's static pod manifest (<c>etcd.yaml</c>), with LF line endings.</summary>
     /// <exception cref="EtcdTopologyException">The Kubernetes version is invalid or unknown.</exception>
     public static string Write(EtcdTopology topology, EtcdMember member)
         => EtcdPodWriter.Write(EtcdPodSpec.Of(KubeadmEtcdConfig.Of(topology, member)));

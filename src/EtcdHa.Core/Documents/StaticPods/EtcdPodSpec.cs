@@ -8,8 +8,8 @@ using EtcdHa.Core.Spec.Topology;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// The settings from which kubeadm builds the etcd pod. This type must give the same result as kubeadm, even for kubeadm configurations
-/// that EtcdHa never generates. The tests use such configurations to compare EtcdHa's etcd manifest with kubeadm's manifest.
+/// The settings from which kubeadm builds the etcd pod. EtcdHa must derive the same etcd manifest from these settings as kubeadm does. This
+/// also applies to settings that EtcdHa itself never generates, because the tests use such settings to compare EtcdHa with kubeadm.
 /// </summary>
 internal sealed partial record EtcdPodSpec
 {
@@ -20,7 +20,7 @@ internal sealed partial record EtcdPodSpec
     public required string AdvertiseAddress { get; init; }
     public required string Image { get; init; }
 
-    /// <summary>Whether the manifest uses the new flag names. etcd 3.6 renamed some command-line flags.</summary>
+    /// <summary>Whether the manifest uses the command-line flag names that etcd 3.6 introduced, instead of the older names.</summary>
     public required bool UsesCurrentFlagNames { get; init; }
 
     public required string DataDirectory { get; init; }

@@ -5,8 +5,8 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Documents.StaticPods;
 
 /// <summary>
-/// Writes the pod as YAML, as kubeadm's serializer does: keys in alphabetical order, list items at their parent's indentation, and scalars
-/// formatted as in go-yaml.
+/// Writes the etcd static pod manifest as YAML, in the same format as kubeadm. Keys are in alphabetical order. List items have the same
+/// indentation as their parent key. Scalars are formatted as in the go-yaml library.
 /// </summary>
 internal sealed class EtcdPodWriter
 {
@@ -149,7 +149,7 @@ internal sealed class EtcdPodWriter
         }
     }
 
-    // Writes the liveness probe as kubeadm's util/staticpod does.
+    // Writes the etcd pod's liveness probe in the same way as kubeadm (see util/staticpod in kubeadm's source).
     private void LivenessProbe(EtcdPodSpec spec)
     {
         // Choose the initial delay and the period of the liveness probe. If the pod has a startup probe, both are 10 seconds. If the pod

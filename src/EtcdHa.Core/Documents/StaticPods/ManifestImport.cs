@@ -71,8 +71,8 @@ internal static class ManifestImport
     private static string Written(EtcdTopology topology, ObservedMember member)
         => EtcdManifest.Write(topology, topology.Members.First(m => m.Name == member.Name));
 
-    // Returns a score for how much two manifests differ. The score grows with the number of lines that appear in only one manifest. The
-    // score is 0 if the manifests are identical, or differ only in the order of their etcd flags.
+    // Returns a score that measures how much two manifests differ. Each line that appears in only one of the manifests raises the score.
+    // Manifests that are identical apart from the order of their etcd flags have the score 0.
     private static int Distance(string written, string found)
     {
         string[] ours = written.Split('\n');
@@ -81,9 +81,9 @@ internal static class ManifestImport
         return lines == 0 && (written == found || FlagOrder.Like(written, found) == found) ? 0 : 1 + lines;
     }
 
-    // Returns the Kubernetes versions whose kubeadm may have generated the cluster's etcd manifests. The result includes the Kubernetes
-    // versions found on the hosts. It also includes every Kubernetes version whose default etcd image has the same tag as the cluster's
-    // etcd image. If no default image has that tag, the result includes the newest patch release of each Kubernetes minor version.
+    // Returns the Kubernetes versions to try when EtcdHa detects which kubeadm version generated a cluster's etcd manifests. The candidates
+    // are the versions found on the hosts, and every version whose default etcd image has the cluster's image tag. If no version uses that
+    // tag by default, the newest patch release of every Kubernetes minor version is also a candidate.
     private static IEnumerable<(KubernetesVersion Version, string Api)> Versions(string tag, ObservedSettings settings)
     {
         if (settings.KubernetesVersion is { } given)
@@ -167,8 +167,9 @@ internal static class ManifestImport
     private sealed record Found(ObservedMember Member, ObservedPod Pod, (string Name, string Url)[] Cluster, string[] SharedNames)
     {
         public IEnumerable<string> ImportWarnings => Pod.Flags.Where(f => f.Name == EtcdCommandLine.ConfigFile).Select(f =>
-            $"{Member.Source}: etcd reads its settings from {f.Value}. Only the member's identity and listen addresses were imported. Add "
-            + "the file's other settings to the topology as extra arguments, because the generated manifest does not use the file.");
+            $"{Member.Source}: etcd reads its settings from the configuration file {f.Value}. Only the member's identity and listen "
+            + "addresses were imported. The manifest that EtcdHa generates does not use the configuration file, so add the file's "
+            + "remaining settings to the topology as extra arguments.");
 
         public string? Token => SettingOf(Member, Pod, MemberArguments.InitialClusterToken);
 
@@ -210,10 +211,9 @@ internal static class ManifestImport
                 : throw Unrepresentable(Member, "data-dir", directory, "a directory in a hostPath volume");
         }
 
-        // Returns the etcd flags in the member's manifest that must become extra arguments in the imported topology. A flag that has
-        // kubeadm's default value is normally left out. Such a flag is kept if the manifest lists it more than once. It is also kept if its
-        // position shows that the user added it: newer kubeadm versions write their own flags first, in alphabetical order, and the user's
-        // flags last.
+        // Returns the etcd flags in the member's manifest that must become extra arguments in the imported topology. A flag with kubeadm's
+        // default value is left out, unless the manifest repeats the flag or the user evidently added it. Newer kubeadm versions write the
+        // user's flags after kubeadm's own sorted flags, so a flag in that position counts as added by the user.
         private IEnumerable<EtcdNameValue> OwnArguments(EtcdNameValue[] defaults)
         {
             string[] leading =
@@ -255,8 +255,9 @@ internal static class ManifestImport
         private static bool IsOfHost(string text) => IpLiteral.TryParse(text, out IPAddress address)
             && !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
-        // Returns a certificate's SANs, except for the SANs that kubeadm adds by default. The member's own SANs come first, followed by the
-        // SANs that all members share. EtcdHa uses the same order when it generates a kubeadm configuration.
+        // Returns the extra SANs of a member's certificate, which are the SANs that kubeadm does not add by default. SANs that are specific
+        // to this member come first, and SANs that all members share come last. EtcdHa uses the same order in the kubeadm configurations
+        // that it generates.
         private string[] Own(IReadOnlyList<string> names) =>
         [
             .. names.Where(name => name != Member.Name && name is not ("localhost" or "127.0.0.1" or "::1"))

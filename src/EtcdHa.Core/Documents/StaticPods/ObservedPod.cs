@@ -29,7 +29,7 @@ internal sealed record ObservedPod(
     /// <summary>The container's environment variables as <c>NAME=value</c>. Paths in the values are not translated to host paths.</summary>
     private string[] Variables { get; init; } = [];
 
-    /// <summary>The host path of etcd's configuration file; null when the pod names none.</summary>
+    /// <summary>The path of etcd's configuration file on the host; null if the pod does not specify a configuration file.</summary>
     public string? ConfigFile => Flags.LastOrDefault(f => f.Name == EtcdCommandLine.ConfigFile)?.Value
         ?? Environment.LastOrDefault(v => ArgumentRules.FlagOf(v.Name) == EtcdCommandLine.ConfigFile)?.Value;
 

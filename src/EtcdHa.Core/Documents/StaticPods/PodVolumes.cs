@@ -75,8 +75,8 @@ internal sealed class PodVolumes
     }
 
     /// <summary>
-    /// Checks whether etcd's data directory is stored on the host, in a hostPath volume. The argument must be a path that
-    /// <see cref="Resolve"/> returned.
+    /// Checks whether etcd's data directory is in a hostPath volume, rather than only inside the container. Pass the directory's path as
+    /// <see cref="Resolve"/> returned it.
     /// </summary>
     public static bool IsOnHost(string resolved) => !resolved.EndsWith(NotOnHost, StringComparison.Ordinal);
 }

@@ -23,8 +23,8 @@ internal sealed record ExpectedFiles(
     IReadOnlyDictionary<string, StagedKey> Keys)
 {
     /// <summary>
-    /// Whether the CA's private key may be either present or absent on the host. True if the topology does not say which host keeps that
-    /// key.
+    /// Whether a member's host passes the file check both with and without the CA's private key. True if the topology does not specify
+    /// which host keeps that key.
     /// </summary>
     public bool IsCaKeyOptional { get; init; }
 }

@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Documents.Steps;
 /// </summary>
 internal abstract record HostStep
 {
-    /// <summary>The owner placeholder for files that belong to the SSH user.</summary>
+    /// <summary>A placeholder that stands for the SSH login user as the owner of a file.</summary>
     public const string SshUserOwner = "~";
 
     /// <summary>The owner of all files and directories that the kubelet and etcd use.</summary>
@@ -82,8 +82,8 @@ internal sealed record FileStep(string Path, ReadOnlyMemory<byte> Content, strin
     public string? EquivalentSha256 { get; init; }
 
     /// <summary>
-    /// Checks whether an existing file on the host already has acceptable content, given the file's SHA-256 hash. The hash must equal
-    /// either the hash of the desired content or <see cref="EquivalentSha256"/>.
+    /// Checks whether a file on the host already has acceptable content, given the file's SHA-256 hash. Two hashes are accepted: the hash
+    /// of the desired content, and the hash of an equivalent content (<see cref="EquivalentSha256"/>).
     /// </summary>
     public bool Matches(string? sha256) => sha256 is not null && (sha256 == Sha256 || sha256 == EquivalentSha256);
 }
@@ -100,9 +100,9 @@ internal sealed record PendingFileStep(string Path, string Owner, int Mode) : Ho
 }
 
 /// <summary>
-/// A step that moves a member's etcd data out of the way, by adding a timestamp to the directory's name. <see cref="StepComparer"/> never
-/// reports this step as needed. That decision depends on which cluster and member the data belongs to, and <see cref="StepComparer"/> does
-/// not have this information.
+/// An installation step that renames the directory with a member's etcd data by adding a timestamp to its name. Unlike other steps, this
+/// step is never reported as needed by <see cref="StepComparer"/>. Whether the data must be renamed depends on which cluster and member it
+/// belongs to, and <see cref="StepComparer"/> does not have that information.
 /// </summary>
 /// <param name="DataDirectory">etcd's data directory. Only its <c>member</c> subdirectory is moved.</param>
 /// <param name="LogDirectory">etcd's write-ahead log directory. If this directory is outside the data directory, it is moved too.</param>

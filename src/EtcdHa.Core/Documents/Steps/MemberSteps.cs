@@ -21,7 +21,10 @@ internal sealed record PlannedFile(string RelativePath, ReadOnlyMemory<byte>? Co
 /// </summary>
 internal static class MemberSteps
 {
-    /// <summary>The path of the kubeadm configuration in the SSH user's home directory, as in the kubeadm HA etcd guide.</summary>
+    /// <summary>
+    /// The path of the kubeadm configuration file on each host. The kubeadm HA etcd guide also stores this file in the SSH user's home
+    /// directory.
+    /// </summary>
     public const string KubeadmConfigPath = "~/kubeadmcfg.yaml";
 
     public const string KubeletUnit = "kubelet.service";
@@ -60,8 +63,8 @@ internal static class MemberSteps
         ];
         return
         [
-            // The kubelet's drop-in and configuration file can be in the same directory, as they are by default. Remove duplicate
-            // directories, so that each directory is reported only once.
+            // By default, the kubelet's systemd drop-in and its configuration file are in the same directory. Remove duplicates from the
+            // list of directories, so that the plan does not list a directory twice.
             .. directories.DistinctBy(d => d.Path),
             .. files,
             new UnitStep(KubeletUnit, [.. files.Select(f => f.Path)], KubeletFiles.IdentifyingArgument(options, settings)),

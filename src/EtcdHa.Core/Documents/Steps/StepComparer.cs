@@ -45,8 +45,8 @@ internal static class StepComparer
         return Change(step, step.Path, HostStep.RootOwner, step.Mode, found, difference);
     }
 
-    // Compares a desired file or directory with the same path on the host. If the desired file has not been generated yet, sha256 is null,
-    // and the content on the host always counts as different.
+    // Compares the desired state of a file or directory with its actual state on the host. A null sha256 means that the file's desired
+    // content has not been generated yet; the file on the host then always counts as different.
     private static StepChange Compare(HostStep step, string desiredPath, string desiredOwner, int mode, HostState state, string? sha256)
     {
         PathState found = state.Paths[desiredPath];

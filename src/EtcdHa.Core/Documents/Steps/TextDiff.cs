@@ -7,8 +7,8 @@ namespace EtcdHa.Core.Documents.Steps;
 /// <summary>The unified diff of two short texts, with three lines of context. Values that look like secrets are hidden.</summary>
 internal static partial class TextDiff
 {
-    // The limit for the old text's line count multiplied by the new text's line count. Above this limit, a diff would be slow to compute
-    // and too long to be useful.
+    // The size limit for computing a diff. The size is the number of lines in the old text times the number of lines in the new text. A
+    // larger diff would be slow to compute and too long to be useful.
     private const int MaxLinePairs = 4_000_000;
 
     /// <summary>Returns the unified diff of two texts, without file headers. The diff is empty if the texts have the same lines.</summary>

@@ -82,8 +82,8 @@ internal sealed class BackupFiles(string snapshotPath)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Ignore a failure to write the marker file that protects this temporary backup folder from deletion. The caller is about to
-            // throw a more useful error, which tells the operator where the snapshot is.
+            // The marker file that protects the temporary backup folder from deletion could not be written. Ignore this error, because the
+            // caller is about to throw a more useful error that shows where the snapshot is.
         }
     }
 

@@ -116,11 +116,11 @@ internal sealed class BackupSchedule(ClusterContext context)
 
     /// <summary>
     /// Updates the hosts' backup timers after a membership change, because the time of each host's backup depends on the member list. Also
-    /// takes a backup if the newest backup is older than the backup interval. If this work fails on a host, the method only warns, because
-    /// the membership change has already succeeded.
+    /// takes a backup if the newest backup is older than the backup interval. A failure on a host causes only a warning, because the
+    /// membership change has already succeeded.
     /// </summary>
-    /// <returns>The topology. If it had no backup schedule, the schedule found on the hosts is added (see
-    /// <see cref="AdoptAsync"/>).</returns>
+    /// <returns>The given topology. If the topology has no backup schedule but the hosts have one, returns a copy with the hosts' schedule
+    /// (see <see cref="AdoptAsync"/>).</returns>
     public async Task<EtcdTopology> SyncAsync(EtcdTopology current, IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
     {
         current = await AdoptAsync(current, members, cancellationToken);
@@ -145,8 +145,8 @@ internal sealed class BackupSchedule(ClusterContext context)
     }
 
     /// <summary>
-    /// Takes the first backup of a cluster that was just installed or restored. The backup is taken even if the hosts still have recent
-    /// backups of the cluster that ran on them before.
+    /// Takes the first backup of a cluster that was just installed or restored. Recent backups of a previous cluster on the same hosts do
+    /// not prevent this backup.
     /// </summary>
     public Task TakeFirstBackupAsync(IReadOnlyList<EtcdMember> members, CancellationToken cancellationToken)
         => RunNowAsync(members, FailuresAsWarnings, cancellationToken);
@@ -201,9 +201,8 @@ internal sealed class BackupSchedule(ClusterContext context)
         }
     }
 
-    // Returns the backup status of one host, including the time of the host's latest backup. If a clock was wrong, a backup can have a
-    // timestamp in the future. When the latest backup is chosen, a backup that is more than an hour in the future is ignored, unless the
-    // host has no other backup.
+    // Returns the backup status of one host, including the time of the host's latest backup. A backup that is dated more than an hour in
+    // the future was taken with a wrong clock. Such a backup counts as the latest only if the host has no other backup.
     private static EtcdBackupScheduleHost Row(EtcdMember member, ScheduledBackups found, DateTimeOffset now)
     {
         EtcdBackupScheduleState state = !found.IsEnabled ? EtcdBackupScheduleState.Missing

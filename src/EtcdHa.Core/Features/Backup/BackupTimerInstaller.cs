@@ -11,8 +11,8 @@ internal static class BackupTimerInstaller
     private static readonly TimeSpan EnableTime = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Returns a host query that finds out what installing the backup timer would change on the host. The query's result has one entry per
-    /// installation step. The last entry is for the systemd timer.
+    /// Returns a read-only query that finds out which changes are needed to install the backup timer on a host. The query's result has one
+    /// entry per installation step. The last entry is for the systemd timer.
     /// </summary>
     public static HostQuery<IReadOnlyList<StepChange>> Query(EtcdTopology topology, EtcdMember member, EtcdBackupScheduleSettings schedule)
     {

@@ -57,9 +57,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             found.Add((member, await session.QueryAsync(ScheduledBackups.Query(context.Topology, member), token)));
         }, cancellationToken);
 
-        // Sort each cluster's backups by etcd revision, not by time. The time is unreliable: a host's clock may have been wrong, and a
-        // recent backup may come from a member that lagged behind. Also remove duplicate paths, because several hosts may share one backup
-        // folder.
+        // Sort each cluster's backups by etcd revision, because the latest backup does not always have the newest data. A host's clock may
+        // have been wrong, or the backup may come from a member that lagged behind. Also remove duplicate paths, because several hosts may
+        // share one backup folder.
         string? current = found.Select(f => f.Host.ClusterId).OfType<string>().GroupBy(id => id).MaxBy(g => g.Count())?.Key;
         (EtcdMember Member, ScheduledBackup Backup)[] newest =
         [
@@ -73,8 +73,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
             throw new EtcdClusterException(EtcdError.ScheduledBackupNotFound, string.Join(", ", sources)) { Subject = context.Topology };
         }
 
-        // Normally, the backups with the highest etcd revisions are downloaded. Also download the most recent backup by time. A manual
-        // restore can lower the cluster's revision, so that backup may hold the current data even though its revision is not the highest.
+        // Download the backup with the latest time in addition to the backups with the highest etcd revisions. A manual restore can lower
+        // the cluster's revision, so the latest backup may hold the current data even though older backups have higher revisions.
         DateTimeOffset soon = context.Clock.GetUtcNow().AddHours(1);
         ScheduledBackup? last = newest.Select(f => f.Backup).TakeWhile(b => b.ClusterId == newest[0].Backup.ClusterId)
             .Where(b => b.Time < soon).MaxBy(b => b.Time);
@@ -94,9 +94,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 continue;
             }
 
-            // Skip a backup on the host if it has already been downloaded. A local backup counts as the same backup if it has the same
-            // cluster ID and time, and its etcd revision is not lower. The local revision can be higher: the host's revision is read from
-            // the file name, and the host chooses that name before it takes the snapshot.
+            // Skip the host's backup if the workstation already has a copy of it. A copy has the same cluster ID, the same time, and the
+            // same or a higher etcd revision. The copy's revision can be higher because the revision of the host's backup comes from its
+            // file name, which is chosen before the snapshot is taken.
             if (there.Where(b => b.ClusterId == backup.ClusterId && b.Time == backup.Time && !IsCut(b))
                 .LastOrDefault(b => b.Revision is null || b.Revision >= backup.Revision) is { } known)
             {
@@ -131,8 +131,8 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
         static bool IsCut(EtcdBackup backup) => backup.Snapshot.Findings.Any(f => f.Fault == EtcdSnapshotFault.Truncated);
     }
 
-    // Queries the state of the cluster. If the etcd client certificate is unusable, only a warning is written, because scheduled backups
-    // can be downloaded from the hosts without querying etcd.
+    // Queries the state of the cluster. An unusable etcd client certificate causes only a warning, because downloading scheduled backups
+    // from the hosts does not require access to etcd.
     private async Task<ClusterView> ObserveAsync(CancellationToken cancellationToken)
     {
         try
@@ -258,9 +258,9 @@ internal sealed class ClusterBackup(ClusterContext context, IReadOnlyList<EtcdMe
                 EtcdSnapshot snapshot = await CheckAsync(view, member, saved, cancellationToken);
                 bool isDifferent = snapshot.HashCheck == EtcdSnapshotHashCheck.Mismatch;
 
-                // Discard this member's snapshot and take one from the next member if the snapshot is damaged. Do the same if the
-                // snapshot's data differs from the other members' data, but only if the next member and at least two others are healthy.
-                // With fewer than three healthy members, no majority shows whose data is correct.
+                // Take a new snapshot from the next member in two cases. The first case is a damaged snapshot. The second case is a
+                // snapshot whose data differs from the other members' data. That case requires three healthy members, including the next
+                // member, because fewer members cannot form a majority that shows which data is correct.
                 bool isAnotherBetter = isDifferent && view.Quorum.Serving > 2;
                 if (i + 1 < order.Length
                     && (snapshot.Findings.Count > 0 || (isAnotherBetter && order[i + 1].ServingState == EtcdServingState.Serving)))

@@ -12,9 +12,9 @@ using Org.BouncyCastle.X509;
 namespace EtcdHa.Core.Features.Backup;
 
 /// <summary>
-/// Encrypts and decrypts snapshots as CMS EnvelopedData (RFC 5652) with AES-256, compatible with <c>openssl cms</c>. Only the holder of a
-/// recipient's private key can decrypt the file. The data is streamed, so any size works. The files are not signed, so they do not identify
-/// who wrote them.
+/// Encrypts and decrypts snapshots with AES-256, in the CMS EnvelopedData format (RFC 5652) that <c>openssl cms</c> also uses. A snapshot
+/// is encrypted for one or more certificates, and can be decrypted only with the private key of one of them. The data is streamed, so a
+/// snapshot can have any size. An encrypted file is not signed, so it does not prove who created it.
 /// </summary>
 internal static class EncryptedSnapshot
 {

@@ -20,8 +20,8 @@ internal sealed record BootedSnapshot(string Version, EtcdDataHash Hash, long Ke
 /// </summary>
 internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, EtcdMember member)
 {
-    // The extra free disk space that a host needs to start a temporary etcd from a snapshot, beyond the space for the snapshot's data. Of
-    // this extra space, 200 MB is for the etcd binaries and etcd's log. The rest stays free for other processes.
+    // The free disk space that a host needs to test a snapshot with a temporary etcd, in addition to the space for the snapshot's data. The
+    // etcd binaries and etcd's log use 200 MB of this reserve. The rest stays free for other processes.
     private const long ReserveBytes = 1 << 30;
 
     private static readonly TimeSpan ShortTime = TimeSpan.FromMinutes(2);
@@ -38,10 +38,10 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         RemoteFile file, bool hasChecksum, Action<long> progress, CancellationToken cancellationToken)
     {
         IReadOnlyList<EtcdProcess> running = await session.QueryAsync(EtcdProcess.Query(topology), cancellationToken);
-        // The etcd binary is copied from a running process and then run as root, so that process must be trustworthy. Accept only the
-        // process that has the member's database open. A matching command line or port is not enough, because any user could fake those.
+        // The snapshot test copies the etcd binary from a running process and runs the copy as root. Use only the process that has the
+        // member's database open, because any user could start a process with etcd's command line or port.
         EtcdProcess own = running.FirstOrDefault(p => p.HoldsData)
-            ?? throw NotBooted("the snapshot test needs the binaries of a running etcd, but etcd is not running on the host");
+            ?? throw NotBooted("the snapshot test uses the binaries of the member's etcd process, but etcd is not running on the host");
         try
         {
             RemoteOutput begun = await session.RunAsync(
@@ -60,11 +60,10 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
 
     private EtcdHostException NotBooted(string why) => new(EtcdError.SnapshotBootFailed, session.HostName, why) { Subject = member };
 
-    // Returns the script that prepares a host for starting a temporary etcd from a snapshot. The script creates a temporary directory and
-    // copies the binaries of the running etcd process into it. The binaries are copied before the snapshot is uploaded. The upload is slow,
-    // so afterwards etcd's process ID could belong to another program.
-    // If the workstation disconnects, the host deletes the directory once nothing has been written there for 15 minutes. If the host
-    // reboots before that cleanup, a later run of this script deletes the directory.
+    // Returns the script that creates a temporary directory for a snapshot test, and copies the binaries of the running etcd process into
+    // it. The script runs before the slow snapshot upload, because etcd's process ID could belong to another program after the upload. If
+    // the workstation disconnects, the host deletes the directory after 15 minutes without a write. If the host reboots first, a later run
+    // of this script deletes the directory.
     private string PrepareScript(int processId, long length) => string.Create(CultureInfo.InvariantCulture, $$"""
         folder={{_folder}}
         needed={{(2 * length) + ReserveBytes}}
@@ -119,7 +118,7 @@ internal sealed class SnapshotBoot(HostSession session, EtcdTopology topology, E
         }
     }
 
-    // Deletes the host's temporary directory that holds the uploaded snapshot, even after Ctrl+C. If the host is unreachable, a background
+    // Deletes the temporary directory with the uploaded snapshot from the host, even after Ctrl+C. If the host is unreachable, a background
     // job on the host deletes the directory later.
     private async Task RemoveAsync()
     {

@@ -47,10 +47,10 @@ internal static class SnapshotVerifier
             }
         }
 
-        // Ask each member for the hash of its data at the snapshot's revision. A hash covers only the history since a compaction, and the
-        // member also reports the revision of that compaction (-1 if there was none). Ignore the hash if that compaction is older than the
-        // snapshot's last compaction, because the hash then covers history that the snapshot lacks. This case can occur just after a member
-        // has compacted its history up to the snapshot's revision.
+        // Query each member for the hash of its data at the snapshot's revision. Each member also reports the compaction revision from
+        // which its hash starts (-1 if there was no compaction). Ignore a hash that starts before the snapshot's last compaction, because
+        // the snapshot no longer contains that older history. A member can report such a hash just after it has compacted its history up to
+        // the snapshot's revision.
         EtcdDataHash?[] answers = await Task.WhenAll(members.Select(m => QueryAsync(m, revision)));
         EtcdDataHash[] hashes =
             [.. answers.OfType<EtcdDataHash>().Where(h => Math.Max(h.CompactRevision, 0) >= (snapshot.CompactRevision ?? 0))];
@@ -61,7 +61,7 @@ internal static class SnapshotVerifier
         bool areFew = others * 2 < hashes.Length;
         if (others > 0 && areFew)
         {
-            warn($"{others} of {hashes.Length} members have data that differs from the snapshot and from the other members. "
+            warn($"{others} of {hashes.Length} members have different data than the snapshot and the remaining members. "
                 + "Run Compare-EtcdData to identify the members that differ.");
         }
 
@@ -114,8 +114,8 @@ internal static class SnapshotVerifier
         };
     }
 
-    // Computes the data hash that etcd would report for a snapshot's latest revision, assuming that etcd last compacted its history at
-    // compactRevision. A compactRevision of -1 means that etcd has never compacted.
+    // Computes the hash of a snapshot's data in the same way as a running etcd. etcd's hash depends on the revision of its last compaction,
+    // so the caller passes that revision in compactRevision. The value -1 means that etcd has never compacted its history.
     private static uint? HashOf(EtcdSnapshot snapshot, long compactRevision, CancellationToken cancellationToken)
     {
         if (Math.Max(compactRevision, 0) == (snapshot.CompactRevision ?? 0))

@@ -92,20 +92,20 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
     [
         new("check-trust", $"Verify that all members trust {Target}, and that no unknown client is connected to etcd")
         {
-            // Refuse to continue the CA rotation while unknown clients are connected to etcd, because the rotation could lock those clients
-            // out. Skip this check when the rotation is being rolled back. A rollback first makes the members trust both the old and the
-            // new CA, so the unknown clients can connect.
+            // Refuse to continue the CA rotation while unknown clients are connected to etcd, because those clients could lose access. A
+            // rollback skips this check. A rollback first makes the members trust both the old and the new CA, so the unknown clients keep
+            // their access.
             Preconditions = request.IsRollback ? [] : [_ => Rotator.RequireKnown(state.UnknownClients)],
             Verify = token => Rotator.RequireReadyToSignAsync(state, token),
         },
 
-        // Copy the old and the new CA certificate to the control plane hosts again, although both were copied at the start of the CA
-        // rotation. If a control plane host was added to the topology since then, that host has only one of the two certificates.
+        // Copy the old and the new CA certificate to the control plane hosts a second time. The first copy, at the start of the CA
+        // rotation, did not reach any control plane host that was added to the topology later.
         CopyToControlPlane("copy-both-cas", "Copy the old and the new CA certificate to the control plane", state)
             .When(request.Phase == Reissue && state.IsBeforeSigning),
 
-        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. When a CA rotation is rolled
-        // back, that CA is the old CA. A rollback therefore needs this restart only if the old CA was already removed from the API servers.
+        // Restart the API servers, so that they trust the CA that is about to sign the members' certificates. In a rollback, the old CA
+        // will sign. A rollback therefore skips this restart if the old CA was never removed, because the API servers still trust it.
         RestartApiServers("restart-api-servers", state).When(state.IsBeforeSigning && (!request.IsRollback || state.WasOldCaRemoved)),
         new Phase("keep-old-key", "Save a copy of the old CA's private key on the host that has the key, to allow a rollback")
         {
@@ -114,7 +114,7 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
         }.When(state is { IsBeforeSigning: true, HasOldKey: false } && !request.IsRollback),
         new("switch-signer", $"Make {Target} the signing CA")
         {
-            Pending = OnMembers($"write {Rotator.MemberCaPath}, and also ca.key if the host keeps the CA key"),
+            Pending = OnMembers($"write the CA certificate file {Rotator.MemberCaPath}; on the host that keeps the CA key, also ca.key"),
             Apply = token => Rotator.PlaceCaAsync(Reissue, token),
         },
         new("reissue-certificates", "Reissue the members' certificates without a restart, and verify that etcd presents them")
@@ -138,15 +138,16 @@ internal sealed class CaRotationProcedure(ClusterContext context, RotationReques
             .When(request.Phase == RemoveOldCa || state.Begun == RemoveOldCa),
         new(
             "remove-outgoing-ca",
-            $"Make the members trust only {Target}. Restart one member at a time, and verify that it rejects certificates from {Outgoing}")
+            $"Make the members trust only {Target}. Restart one member at a time, "
+            + $"and verify that the member rejects certificates signed by {Outgoing}")
         {
             Pending = OnMembers($"write {Rotator.MemberCaPath}", $"restart etcd, unless it already rejects certificates from {Outgoing}"),
             Apply = token => Rotator.TrustAsync(RemoveOldCa, areCutOff: false, token),
         },
         CopyToControlPlane("copy-remaining-ca", $"Copy a CA file that contains only {Target} to the control plane", state),
 
-        // If the outgoing CA has expired, restart the API servers so that they load the replacement CA. The restart is needed because,
-        // after an interrupted CA rotation, the running API servers may trust only the expired CA.
+        // If the CA that is being replaced has expired, restart the API servers so that they load its replacement. After an interrupted CA
+        // rotation, the running API servers may still trust only the expired CA.
         RestartApiServers("restart-locked-out-api-servers", state).When(state.IsOutgoingExpired),
         CompareData(),
         DeleteOldKey(),

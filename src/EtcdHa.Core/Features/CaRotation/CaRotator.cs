@@ -18,11 +18,11 @@ namespace EtcdHa.Core.Features.CaRotation;
 /// </summary>
 internal sealed class CaRotator(ClusterContext context, RotationRequest request, QuorumGuard quorumGuard) : IAsyncDisposable
 {
-    // How long to wait for the cluster to be healthy before a rotation starts.
+    // How long to wait for the cluster to become healthy before a CA rotation starts.
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(30);
 
-    // The timeout for verifying that a healthy member trusts the right CAs. The member must accept client certificates from the expected
-    // CAs, and reject client certificates from the other CAs.
+    // The timeout for verifying which CAs a healthy member trusts during a CA rotation. The member must accept a client certificate from
+    // each CA that it should trust, and reject a client certificate from each CA that it should not trust.
     private static readonly TimeSpan VerificationTimeout = TimeSpan.FromSeconds(15);
 
     private readonly StagingFolder _folder = context.Staging;
@@ -171,7 +171,7 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
         {
             context.Events.Warning(
                 $"The staging folder {context.StagingPath} has no CA, so the CA certificate was copied from the hosts. The CA rotation can "
-                + "continue without the old CA's private key, and the members' current certificates stay valid until they expire.");
+                + "continue without the old CA's private key. The members' current certificates stay valid until they expire.");
             _folder.Files.WriteText(_folder.CaCertificatePath, cas);
         }
     }
@@ -249,7 +249,9 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     public Task KeepOldKeyAsync(CancellationToken cancellationToken)
         => ForEachAsync((_, session, token) => _oldKey.KeepAsync(session, token), cancellationToken);
 
-    /// <summary>Writes the CA files for the given stage of the CA rotation to the members' hosts. Does not restart etcd.</summary>
+    /// <summary>
+    /// Copies the CA files that are needed in the given phase of a CA rotation to the members' hosts. Does not restart etcd.
+    /// </summary>
     public Task PlaceCaAsync(EtcdCaRotationPhase phase, CancellationToken cancellationToken)
     {
         Enter(phase);
@@ -257,8 +259,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
     }
 
     /// <summary>
-    /// Replaces the members' certificates from the outgoing CA of a CA rotation with certificates from the incoming CA. Then verifies every
-    /// member.
+    /// Reissues the members' certificates during a CA rotation, so that they are signed by the CA that the cluster is switching to. Then
+    /// verifies every member.
     /// </summary>
     public async Task ReissueAsync(CancellationToken cancellationToken)
     {
@@ -368,16 +370,16 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                 HostAnswer answer = await session.QueryAsync([connected, apiServer], token);
                 foreach (IPAddress client in answer.Of(connected))
                 {
-                    // Count every address that is connected to etcd's client port as a client, except this member's own address. The other
-                    // members do not appear here, because they connect to the peer port.
+                    // Treat every IP address that is connected to etcd's client port as an etcd client, unless it is the member's own
+                    // address. The other members are not counted as clients, because they connect to the peer port.
                     if (!client.Equals(own))
                     {
                         seen.Add((member.Name, client));
                     }
                 }
 
-                // Detect an API server on the member's own host by looking for its process. The loop above cannot detect such an API
-                // server, because that loop ignores etcd client connections that come from the member's own IP address.
+                // Check whether a Kubernetes API server process runs on the member's host. Such an API server is an etcd client too. The
+                // loop above misses it, because the loop ignores connections that come from the member's own IP address.
                 if (!request.KnownClients.Contains(own) && controlPlane.All(c => c.Name != session.HostName) && answer.Of(apiServer))
                 {
                     servers.Add($"the API server on {session.HostName}");
@@ -409,7 +411,8 @@ internal sealed class CaRotator(ClusterContext context, RotationRequest request,
                     if (await _oldKey.IsKeptAsync(session, token))
                     {
                         context.Events.Warning(
-                            $"The rollback needs the old CA's key. The host {session.HostName} has a copy at {_oldKey.Path}.");
+                            "The rollback of the CA rotation needs the old CA's private key. "
+                            + $"The host {session.HostName} has a copy at {_oldKey.Path}.");
                     }
                 },
                 cancellationToken);

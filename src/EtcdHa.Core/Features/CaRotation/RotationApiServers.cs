@@ -37,8 +37,9 @@ internal sealed class RotationApiServers(IReadOnlyList<ApiServerHost> hosts, Clu
             else if (isEtcdHealthy && await host.IsReadyAsync(cancellationToken) == false)
             {
                 context.Events.Warning(
-                    $"{host.HostName}: the API server is not ready. Repair the API server first. If it is still not ready after the CA "
-                    + "rotation restarts it, the rotation will stop before issuing certificates from the new CA.");
+                    $"{host.HostName}: the API server is not ready. Repair the API server first. The CA rotation restarts the API server. "
+                    + "If the API server is not ready after that restart, "
+                    + "the rotation will stop before issuing certificates from the new CA.");
             }
         }
     }

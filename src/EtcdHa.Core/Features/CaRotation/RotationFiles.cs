@@ -23,8 +23,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
         => session.QueryAsync(TextOf(path), cancellationToken);
 
     /// <summary>
-    /// Checks whether the cluster's old CA has expired, according to the host's clock. During a CA rotation, the old CA is the one being
-    /// replaced. If no rotation has started yet, the old CA counts as expired if every certificate in the host's etcd CA file has expired.
+    /// Checks whether the CA that a CA rotation replaces has expired, according to the host's clock. If the rotation has not started yet,
+    /// checks whether all certificates in the host's etcd CA file have expired.
     /// </summary>
     public async Task<bool> HasExpiredAsync(HostSession session, CancellationToken cancellationToken)
     {
@@ -38,8 +38,8 @@ internal sealed class RotationFiles(EtcdTopology topology, StagingFolder folder,
     }
 
     /// <summary>
-    /// Checks whether every certificate in a host's CA file is also in the staging folder. A CA rotation would remove any additional CA
-    /// from the file, and clients with certificates from that CA could no longer connect.
+    /// Checks that a host's CA file contains only CA certificates that the staging folder also has. A CA rotation would remove any other CA
+    /// from the file, which would lock out the clients whose certificates that CA signed.
     /// </summary>
     public async Task<bool> TrustsOnlyKnownCasAsync(HostSession session, string path, CancellationToken cancellationToken)
     {

@@ -7,8 +7,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.CaRotation;
 
 /// <summary>
-/// Verifies each stage of a CA rotation, by checking that every member accepts or rejects client certificates from the old CA and from the
-/// new CA as that stage requires.
+/// Verifies that every member trusts the correct CAs after each stage of a CA rotation. To do so, this class connects to each member with
+/// client certificates from the old CA and from the new CA.
 /// </summary>
 internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPhase phase, StagedRotation rotation) : IDisposable
 {
@@ -21,8 +21,8 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
     public bool CanProbeBothCas => _probes.HasBothCas;
 
     /// <summary>
-    /// Tests whether a member trusts the CAs that it should trust at this point of a CA rotation. The test connects with client
-    /// certificates from the old CA and from the new CA, and is not retried.
+    /// Tests once, without retrying, whether a member trusts the correct CAs for the current stage of a CA rotation. The test connects to
+    /// the member with one client certificate from the old CA and one from the new CA.
     /// </summary>
     /// <returns>The results of the test connections, and a description of the failure. The description is null on success.</returns>
     public async Task<(IReadOnlyList<EtcdCaProbe> Probes, string? Wrong)> TryAsync(
@@ -40,9 +40,7 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
         }
     }
 
-    /// <summary>
-    /// Waits until a member accepts or rejects client certificates from the old and the new CA as the CA rotation expects.
-    /// </summary>
+    /// <summary>Waits until test connections show that a member trusts the correct CAs for the current stage of a CA rotation.</summary>
     /// <param name="time">How long to retry before the verification fails.</param>
     /// <exception cref="EtcdClusterException"><c>CaVerificationFailed</c>.</exception>
     public async Task<IReadOnlyList<EtcdCaProbe>> RequireAsync(EtcdMember member, TimeSpan time, CancellationToken cancellationToken)
@@ -54,13 +52,13 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
 
     public void Dispose() => _probes.Dispose();
 
-    // Returns whether a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation. The rotation moves from
-    // a source CA to a target CA. The target CA is the new CA, or the old CA in a rollback. The correct behavior depends on the stage that
-    // the rotation has completed:
-    // - TrustBoth: the member must accept certificates from both CAs.
-    // - Reissue: the member must accept the target CA. It may reject the source CA, because a rollback can start before the member has ever
-    //   trusted the source CA.
-    // - RemoveOldCa: the member must accept the target CA and reject the source CA.
+    // Returns true if a member wrongly accepted or wrongly rejected a test client certificate during a CA rotation.
+    // The correct behavior depends on the last completed stage of the rotation:
+    // - After TrustBoth, the member must accept certificates from both the old CA and the new CA.
+    // - After Reissue, the member must accept certificates from the new CA. Certificates from the old CA are not checked.
+    // - After RemoveOldCa, the member must accept certificates from the new CA and reject certificates from the old CA.
+    // In a rollback, the two CAs swap roles. A rollback can start before the member has ever trusted the new CA,
+    // which is why only one CA is checked after Reissue.
     private bool IsUnexpected(EtcdCaProbe probe) => phase switch
     {
         EtcdCaRotationPhase.TrustBoth => !probe.IsAccepted,
@@ -68,9 +66,9 @@ internal sealed class RotationVerifier(ClusterContext context, EtcdCaRotationPha
         _ => probe.IsAccepted != probe.IsTargetCa,
     };
 
-    // Creates the TLS clients that test which CAs the members trust during a CA rotation. Once the members' certificates have been
-    // reissued, these clients trust only the new CA (the old CA in a rollback). A successful connection then also proves that the member
-    // presents a certificate from that CA.
+    // Creates the TLS clients that test which CAs the members trust during a CA rotation. After the members' certificates have been
+    // reissued, the clients accept a server certificate only from the CA that the rotation switches to. A successful connection therefore
+    // also confirms that the member uses a certificate from that CA.
     private static CaProbes Probes(EtcdCaRotationPhase phase, EtcdTopology topology, StagedRotation rotation, ClusterHosts hosts)
     {
         string trust = phase == EtcdCaRotationPhase.TrustBoth ? rotation.TargetPem + rotation.OutgoingPem : rotation.TargetPem;

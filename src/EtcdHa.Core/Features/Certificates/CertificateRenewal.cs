@@ -32,8 +32,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private readonly StagingFolder _folder = new(context.StagingPath);
     private readonly ConcurrentBag<EtcdMember> _placed = [];
 
-    // Whether the members' private keys had been removed from the staging folder before this certificate renewal. The value is true even if
-    // the keys of only one member are missing, because the other members' keys may just be leftovers of an interrupted renewal.
+    // Whether the members' private keys were removed from the staging folder before this certificate renewal started. One member without
+    // keys is enough to make the value true. The reason is that an interrupted renewal may have left the other members' keys in the folder.
     private readonly bool _hadNoKeys = context.Topology.Members.Any(context.Staging.KeysWereRemoved);
 
     /// <summary>
@@ -107,7 +107,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Creates keys and signing requests for a member that uses an external CA. Requests that are still waiting to be signed are kept.
+    /// Creates private keys and certificate signing requests for a member whose certificates are signed by an external CA. Existing
+    /// requests that have not been signed yet are kept.
     /// </summary>
     public Task<IReadOnlyList<EtcdCertificateRequest>> RequestAsync(MemberRenewal renewal, CancellationToken cancellationToken)
     {
@@ -173,8 +174,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     }
 
     /// <summary>
-    /// Deletes each member's renewed private keys from the staging folder, once the keys have been copied to the member's host. If the
-    /// staging folder already stored the members' private keys before the certificate renewal, the renewed keys are kept there too.
+    /// If the staging folder had no member private keys before the certificate renewal, deletes the renewed keys from the staging folder. A
+    /// member's keys are deleted only if they have been copied to the member's host.
     /// </summary>
     public void Dispose()
     {
@@ -241,15 +242,16 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private static bool NeedsRenewal(EtcdCertificateStatus[] files, string name) => files.First(f => f.Name == name).Findings
         .Any(f => f.State is not (EtcdCertificateState.CaExpiresFirst or EtcdCertificateState.MultipleCas));
 
-    // Checks whether the staging folder has all of a member's certificates from an external CA, and whether they are valid. At least one of
-    // these certificates must also be new to the member's host.
+    // Checks whether newly signed certificates from an external CA are ready to be installed for a member. The staging folder must have all
+    // of the member's certificates, and they must be valid. In addition, at least one of them must be newer than the certificate on the
+    // member's host.
     private bool IsImported(EtcdMember member, EtcdCertificateStatus[] files)
         => _folder.Certificates(context.Topology, member, context.Clock.GetUtcNow()).AreValid
             && KubeadmCertificates.LeafNames.Any(name => IsNew(member, files, name));
 
-    // Checks whether the staging folder has a newer version of a certificate than the member's host. The result is true if the two
-    // certificates differ and the staged certificate is not the older one. The staged certificate can be the older one if someone renewed
-    // the host's certificate from another workstation.
+    // Checks whether a member's certificate in the staging folder is newer than the one on the member's host. The two certificates must
+    // differ, and the host's certificate must not have a later start date. The host can have the later certificate if someone renewed it
+    // from another workstation.
     private bool IsNew(EtcdMember member, EtcdCertificateStatus[] files, string name)
     {
         CertificateDocument? staged = Staged(member, name);
@@ -358,10 +360,10 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     private CertificateDocument? Staged(EtcdMember member, string name)
         => _folder.Files.ReadText(_folder.CertificatePath(member, name)) is { } pem ? CertificateDocument.TryRead(pem, out _) : null;
 
-    // Returns the client credentials with which EtcdHa queries a member after a certificate renewal. If the renewal included the member's
-    // healthcheck-client certificate, that certificate is used. If not, the existing healthcheck-client certificate may have expired, so
-    // this method tries to issue a temporary client certificate. The existing certificate is used only if no temporary certificate can be
-    // issued.
+    // Returns the client credentials with which EtcdHa queries a member after a certificate renewal. If the member's healthcheck-client
+    // certificate was just renewed, that certificate is used. If it was not renewed, it may have expired, so this method issues a temporary
+    // client certificate instead. If a temporary certificate cannot be issued, the method falls back to the existing healthcheck-client
+    // certificate.
     private EtcdClientCredentials ClientOf(MemberRenewal renewal)
     {
         const string Name = KubeadmCertificates.HealthcheckClientName;
@@ -371,8 +373,8 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
             ?? ClientCertificateFiles.Read(context.StagingPath, context.Topology, renewal.Member, EtcdClientIdentity.Healthcheck);
     }
 
-    // Installs a member's renewed keys and certificates on its host, each key before its certificate. A single script renames all the files
-    // into place, so that the installation is not interrupted between two files.
+    // Installs a member's renewed private keys and certificates on the member's host. Each key is installed before its certificate. A
+    // single script renames all the files to their final paths, so that the installation is not interrupted between two files.
     private async Task PlaceAsync(HostSession session, MemberRenewal renewal, CancellationToken cancellationToken)
     {
         EtcdMember member = renewal.Member;
@@ -395,9 +397,9 @@ internal sealed class CertificateRenewal(ClusterContext context) : IDisposable
     {
         HashSet<string> servedBefore = [.. before.Where(r => r.Healthy).Select(r => r.Member!.Name)];
 
-        // Decide whether the member can be expected to answer queries after the renewal. A member with an expired server certificate cannot
-        // answer any query. An answer is therefore expected only if the server certificate was just renewed, or if the member already
-        // answered queries before the renewal.
+        // Decide whether the member should be able to answer requests after its certificates have been renewed. A member whose server
+        // certificate has expired cannot answer any request. Expect an answer only if the renewal included the server certificate, or if
+        // the member was already answering before the renewal.
         bool canAnswer = made.ContainsKey(KubeadmCertificates.ServerName)
             || before.Any(r => r.Member!.Name == member.Name && r.MemberId is not null);
         Poll poll = context.StartPoll(context.Settings.HealthTimeout);

@@ -7,9 +7,8 @@ namespace EtcdHa.Core.Features.Certificates;
 internal static class MemberCertificates
 {
     /// <summary>
-    /// Returns status objects for a member's certificates. There is one object for each certificate file on the member's host, and one for
-    /// each certificate that the member presented in a TLS handshake. The object for a file also shows whether the member presented a
-    /// different certificate than the file contains.
+    /// Returns one status object for each certificate file on a member's host, and one for each certificate that the member presented in a
+    /// TLS handshake. If a presented certificate differs from its file, the file's status object reports the mismatch.
     /// </summary>
     /// <param name="place">A template for the returned status objects. It holds the values that are the same for all of the member's
     /// certificates.</param>

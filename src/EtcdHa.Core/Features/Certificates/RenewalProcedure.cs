@@ -55,7 +55,10 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
     private readonly CertificateRenewal _renewal;
     private readonly ControlPlaneHosts _controlPlane;
 
-    /// <summary>Creates a certificate renewal. A new key algorithm is refused unless all certificates of all members are renewed.</summary>
+    /// <summary>
+    /// Creates the operation that renews certificates. Throws if the request specifies a key algorithm but does not renew all certificates
+    /// of all members.
+    /// </summary>
     /// <exception cref="EtcdTopologyException"><c>KeyAlgorithmIsClusterWide</c>.</exception>
     public RenewalProcedure(ClusterContext context, RenewalRequest request)
         : base(context)
@@ -93,7 +96,7 @@ internal sealed class RenewalProcedure : Procedure<RenewalState>
         [
             // Save the new SANs and key algorithm in the topology. The next renewal reads both from the topology, and would otherwise go
             // back to the old values.
-            new Phase("update-topology", "Record the new SANs and key algorithm")
+            new Phase("update-topology", "Record the new SANs and key algorithm in the topology")
             {
                 Pending =
                 [

@@ -21,8 +21,8 @@ internal sealed class ApiServerHost(
     HostSession session, Func<CancellationToken, Task<ISshTransport>> connect, TimeSpan timeout, OperationLog log, TimeProvider clock)
     : IApiServer
 {
-    // How long the kubelet is given to start the new API server pod. A kubelet normally starts a changed static pod within a few seconds
-    // after the old pod has exited.
+    // How long to wait for the kubelet to start the new API server pod after a manifest change. A kubelet normally starts the new pod
+    // within a few seconds after the old pod has exited.
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan KubeletRestartTime = TimeSpan.FromSeconds(60);
 
@@ -177,9 +177,9 @@ internal sealed class ApiServerHost(
         return why;
     }
 
-    // Restarts the kubelet when the new API server pod does not start. This problem occurs if the kubelet has never reached an API server:
-    // such a kubelet does not delete the old pod, so the new pod waits forever. After a restart, the kubelet no longer remembers the old
-    // pod or its CrashLoopBackOff delay.
+    // Restarts the kubelet to unblock a new API server pod that does not start. A kubelet that has never reached an API server does not
+    // delete the old pod, so the new pod waits forever. The restart makes the kubelet forget the old pod and that pod's CrashLoopBackOff
+    // delay.
     private async Task RestartKubeletAsync(CancellationToken cancellationToken)
     {
         log.Warning($"{HostName}: the kubelet has not started the API server. Restarting the kubelet. Running containers are not stopped.");

@@ -77,19 +77,20 @@ internal sealed class ApiServerUpdate(
         StagedClient staged = client.ClientOf(member);
         IReadOnlyList<EtcdEndpointHealth> answers = await client.QueryAsync(staged, cancellationToken);
 
-        // Normally, every etcd member must accept the API server's connection. If EtcdHa only restarts the API server without changing its
-        // etcd endpoints, one healthy member is enough. This exception exists because API servers are restarted after an etcd restore, when
-        // a failed member may still be down.
+        // Require every etcd member to accept a test connection with the API server's client certificate. If EtcdHa only restarts the API
+        // server and keeps its etcd endpoints, require just one healthy member. Such restarts follow an etcd restore, when a failed member
+        // may still be down.
         return DescribeUnusableMembers(answers) is { Length: > 0 } unserved && !(IsPlainRestart && answers.Any(a => a.Healthy))
             ? throw Refused(EtcdError.ApiServerEndpointCheckFailed, unserved)
             : staged;
     }
 
     /// <summary>
-    /// Updates the API server's etcd certificate files and its manifest if they are outdated. Then waits until the API server is ready.
+    /// Updates an API server's manifest and its etcd client certificate files, if they are outdated. Then waits until the API server is
+    /// ready.
     /// </summary>
-    /// <param name="member">The etcd member whose apiserver-etcd-client certificate the API server gets. EtcdHa issues one such certificate
-    /// per member.</param>
+    /// <param name="member">The etcd member whose apiserver-etcd-client certificate is copied to the API server's host. The staging folder
+    /// has one such certificate per member.</param>
     /// <exception cref="EtcdHostException"><c>ApiServerEndpointCheckFailed</c>: a test connection from the API server's host to an etcd
     /// member failed, and nothing was changed. Other error IDs: <c>ApiServerManifestChanged</c>,
     /// <c>ApiServerRestartTimeout</c>.</exception>

@@ -63,8 +63,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
                 async (_, _) => results[i] = await CopyAsync(host, target, token), token);
         });
 
-        // Put the same topology into the result object of every control plane host. If the topologies differed, the next cmdlet in the
-        // pipeline would treat the results as different clusters.
+        // The cmdlet returns one result for each control plane host. Give all results the same topology, so that the next cmdlet in the
+        // pipeline treats them as one cluster.
         Topology = With(Topology, Hosts);
         results.OfType<EtcdClientFiles>().ToList().ForEach(files => Context.Events.Detail(files with { Topology = Topology }));
     }
@@ -73,9 +73,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         Context.Events.Verbose($"connecting to {target.ToPath()}");
 
-        // Create a separate HostRun for each host, so that the host's journal records only whether copying the certificates to that host
-        // succeeded. The journal cannot record the outcome of the whole command, because the SSH connection to the host is closed before
-        // the command ends.
+        // The SSH connection to this host is closed before the cmdlet ends, so the host's journal cannot record the outcome of the whole
+        // cmdlet. Give the host its own HostRun, so that its journal records only whether the certificates were copied to this host.
         var run = new HostRun(Context.Run.Identity, Context.Log) { HasFailed = true };
         await using HostSession session = await HostSession.OpenAsync(Context.Ssh.Connector, target, run, cancellationToken);
         EtcdClientFiles files = await ClientFilesCopier.CopyAsync(
@@ -97,9 +96,8 @@ internal sealed class ClientFilesProcedure(ClusterContext context, EtcdMember me
     {
         copy = copy with { ControlPlane = copy.ControlPlane ?? Topology.ControlPlane, ControlPlaneCertificatesDirectory = directory };
 
-        // If the topology already has an entry for a control plane host, keep the entry, because overwriting it would lose any relative
-        // paths in its SSH settings. The exception is when the operator passed the control plane hosts as a cmdlet parameter: those hosts
-        // replace the existing entries.
+        // Control plane hosts that the operator passed as a cmdlet parameter replace their entries in the topology. If the operator passed
+        // no hosts, keep the existing entries, because rewriting an entry would lose any relative paths in its SSH settings.
         return copy.WithControlPlaneHosts(hosts.Where(h => given is not null || copy.FindControlPlaneHost(h) is null));
     }
 

@@ -56,9 +56,9 @@ internal sealed class ClientRenewal(
     /// Copies the API server's etcd client certificate from the staging folder to the control plane host. Then tests the certificate by
     /// using it to connect to every member.
     /// </summary>
-    /// <param name="member">Selects the certificate to copy. The staging folder has an API server client certificate for each member, and
-    /// any of them works. If the selected certificate's private key is not in the staging folder, a new certificate is issued
-    /// instead.</param>
+    /// <param name="member">The member whose apiserver-etcd-client certificate is copied. The staging folder has one such certificate per
+    /// member, and an API server can use any of them. If the certificate's private key is not in the staging folder, this method issues a
+    /// new certificate instead.</param>
     /// <param name="replaceCa">Whether to also replace the control plane host's etcd CA certificate if it differs from the cluster's
     /// CA.</param>
     /// <returns>The renewed certificate, and the health check result of every member.</returns>
@@ -72,7 +72,8 @@ internal sealed class ClientRenewal(
             session, topology, client, Directory, replaceCa, new StepTools(log), cancellationToken);
         if (_old is { } old && old.Path != files.CertFile)
         {
-            log.Warning($"{session.HostName}: the API server uses the certificate {old.Path}, not the renewed one in {files.CertFile}.");
+            log.Warning(
+                $"{session.HostName}: the API server uses the certificate {old.Path}, not the renewed certificate {files.CertFile}.");
         }
 
         IReadOnlyList<EtcdEndpointHealth> answers = await QueryAsync(client, cancellationToken);
@@ -94,17 +95,17 @@ internal sealed class ClientRenewal(
     }
 
     /// <summary>
-    /// Copies the API server's etcd client certificate, key and CA file to the control plane host, if they are missing or different there.
-    /// Only the CA file is copied if the host's certificate is still valid and the staging folder lacks the private key of
-    /// <paramref name="client"/>.
+    /// Copies the API server's etcd client certificate, its private key and the CA file to the control plane host. Files that are already
+    /// up to date on the host are skipped. If the staging folder lacks the client's private key and the host's current client certificate
+    /// is still valid, the host keeps that certificate, and only the CA file is copied.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ClientCaMismatch</c>: the control plane host's etcd CA differs from the cluster's CA, so the
     /// API server might be using another etcd cluster.</exception>
     public async Task<IReadOnlyList<EtcdStepResult>> PlaceAsync(StagedClient client, CancellationToken cancellationToken)
     {
-        // Copy only the CA file if two conditions hold: the control plane host already has a valid etcd client certificate, and the staging
-        // folder lacks the private key of the new client certificate. Copying the CA file fails if the host already has a different etcd
-        // CA.
+        // If the staging folder lacks the private key of the etcd client certificate, and the control plane host already has a valid client
+        // certificate, keep the host's certificate. In that case, copy only the CA file. The copy fails if the host already has a different
+        // etcd CA.
         bool staysAsItIs = !IsStaged(client.Member) && _old?.State == EtcdCertificateState.Ok;
         return await ClientFilesCopier.PlaceAsync(
             session, staysAsItIs ? [client.Files[0]] : client.Files, Directory, replaceCa: false, new StepTools(log),

@@ -4,9 +4,11 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.ControlPlane;
 
-/// <summary>The API servers and the kubeadm configuration of a Kubernetes control plane, before their etcd endpoints are updated.</summary>
-/// <param name="Servers">Maps each API server to an etcd member. EtcdHa issues one apiserver-etcd-client certificate per member, and each
-/// API server gets the certificate of the member that it is mapped to.</param>
+/// <summary>
+/// The state of a Kubernetes control plane's API servers and kubeadm configuration, as observed before EtcdHa updates their etcd endpoints.
+/// </summary>
+/// <param name="Servers">For each API server, the etcd member whose apiserver-etcd-client certificate is copied to the API server's host.
+/// The staging folder has one such certificate per member.</param>
 /// <param name="Kubeadm">The ClusterConfiguration in the kubeadm-config ConfigMap; null if no control plane host can read it.</param>
 internal sealed record ExternalConfigState(IReadOnlyDictionary<ApiServerUpdate, EtcdMember> Servers, KubeadmConfigUpdate? Kubeadm);
 
@@ -37,7 +39,9 @@ internal sealed class ExternalConfigProcedure(ClusterContext context, EtcdMember
                     [.. servers.Select(server => (PhaseStep)(token => server.RequireServedAsync(state.Servers[server], token)))],
                 Pending =
                 [
-                    .. On(_ => true, $"write the client files in {Topology.ControlPlaneCertificatesDirectory} that are missing or invalid"),
+                    .. On(
+                        _ => true,
+                        $"write the missing or invalid etcd client certificate files in {Topology.ControlPlaneCertificatesDirectory}"),
                     .. On(server => server.IsDue, $"set --etcd-servers in {HostApiServer.Path}"),
                     .. On(server => server.Restarts, "restart the API server"),
                 ],

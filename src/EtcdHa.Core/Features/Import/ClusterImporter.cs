@@ -106,7 +106,7 @@ internal sealed partial class ClusterImporter(
             CaKeyHost = await FindCaKeyHostAsync(hosts, [.. members.Select(m => (m, KeyPathOf(found[m.Name].Host)))], cancellationToken),
         };
 
-        // The "certificates" dictionary always contains the CA certificate, because the import has already needed the CA certificate to
+        // This lookup cannot fail. The CA certificate is always in the dictionary, because the code above already used that certificate to
         // query etcd.
         string ca = certificates[KubeadmCertificates.CaName];
         return new(
@@ -166,9 +166,9 @@ internal sealed partial class ClusterImporter(
         Match PlaceOf(EtcdNameValue argument) => Regex.Match(config, $@" {Regex.Escape(argument.Name)}[:\r\n]");
     }
 
-    // Finds the member whose host has the CA's private key. If the user passed a topology to the import, the host named in that topology's
-    // caKeyHost field is searched first. The search stops at the first host that has the key. If other hosts also have the key, their
-    // copies are later reported as configuration drift.
+    // Finds the member whose host has the CA's private key, while a running cluster is being imported. If the user supplied a topology with
+    // a caKeyHost field, that host is searched first. The search stops at the first host that has the key. Any copies of the key on other
+    // hosts are later reported as configuration drift.
     private async Task<string> FindCaKeyHostAsync(
         ClusterHosts hosts, IReadOnlyList<(EtcdMember Host, string Path)> places, CancellationToken cancellationToken)
     {
@@ -185,9 +185,9 @@ internal sealed partial class ClusterImporter(
         return EtcdTopology.NoCaKeyHost;
     }
 
-    // Sets the kubelet options of the topology that is being imported from a running cluster. If all hosts have the same custom
-    // KubeletConfiguration fields, those fields are taken from the hosts. All other kubelet options are copied from the input topology,
-    // which the user passed to the import.
+    // Sets the kubelet options in a topology that is being imported from a running cluster. Custom KubeletConfiguration fields are taken
+    // from the hosts, but only if they are the same on all hosts. The remaining kubelet options are copied from the topology that the user
+    // passed to the import cmdlet.
     private EtcdTopology WithKubelet(EtcdTopology topology, Func<string, string?> settingsOf) => topology with
     {
         Kubelet = known.Kubelet.ConfigPath is null && topology.Members.Select(m => settingsOf(m.Name)).Distinct().ToArray() is [{ } shared]
@@ -260,8 +260,8 @@ internal sealed partial class ClusterImporter(
             : new(entry.Name, host) { SshTarget = first with { HostName = host, HostKeyFingerprint = null, HostKeyPolicy = null } };
     }
 
-    // Returns the SSH target to store for a member in the imported topology. Returns null if the target consists only of the member's own
-    // address. Such a target does not need to be stored, because EtcdHa connects to the member's address by default.
+    // Returns the SSH target to save for a member in a topology that is imported from a running cluster. Returns null if the SSH target is
+    // just the member's IP address, because EtcdHa connects to that address by default.
     private static EtcdSshTarget? TargetOf(EtcdMember member, EtcdMember host)
         => host.SshTarget == new EtcdSshTarget(member.Address, null, null) ? null : host.SshTarget;
 
@@ -283,8 +283,8 @@ internal sealed partial class ClusterImporter(
     private static ObservedSettings Settings(
         string? kubernetesVersion, IReadOnlyList<ObservedHost> hosts, IReadOnlyDictionary<string, string> certificates)
     {
-        // Use kubeadmcfg.yaml from any host that has it, not just from the first member's host. The file may not have been found on the
-        // first member's host, because the kubeadm HA etcd guide stores it in a different directory there.
+        // Take kubeadmcfg.yaml from any host on which it was found. The first member's host alone is not enough, because the kubeadm HA
+        // etcd guide puts that host's file in a different directory than on the other hosts.
         string config = hosts.Select(h => h.KubeadmConfig).FirstOrDefault(text => text is not null) ?? "";
         CertificateDocument? server = Certificate(certificates, KubeadmCertificates.ServerName);
         TimeSpan? ofCa = ValidityOf(Certificate(certificates, KubeadmCertificates.CaName));

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Features.Import;
 internal static class ClusterRecognition
 {
     /// <summary>
-    /// Returns the current ID of the cluster that an outdated topology describes. The ID is taken from the topology's hosts. Returns null
-    /// if there is no evidence that any of these hosts still belongs to that cluster.
+    /// Determines the current cluster ID for an outdated topology, from the data on the topology's hosts. Returns null if none of these
+    /// hosts can be shown to still belong to the topology's cluster.
     /// </summary>
     /// <param name="stale">The outdated topology.</param>
     /// <param name="ca">The CA certificate in the staging folder, or null.</param>
@@ -22,9 +22,8 @@ internal static class ClusterRecognition
         IGrouping<string, SurveyedHost>? known = clusters.FirstOrDefault(
             g => EtcdIds.AreKnown(stale) ? BootstrapIds.IsBootstrappedBy(stale, Convert.ToUInt64(g.Key, 16)) : g.Key == stale.ClusterId);
 
-        // A restore changes the cluster ID but keeps the CA and the member names. Therefore, also recognize the cluster by its CA and
-        // member names. If the hosts report different cluster IDs, prefer the ID that most hosts report, because a host that missed the
-        // restore still has the old ID.
+        // A restore changes the cluster ID, so also recognize the cluster by its CA and member names, which a restore keeps. A host that
+        // was not restored still has the old ID. So if the hosts report different cluster IDs, prefer the ID that most hosts report.
         string cas = ca + string.Concat(known?.Select(h => h.Ca) ?? []);
         IGrouping<string, SurveyedHost>[] related = [.. clusters.Where(g => g.Any(h => HasListedName(h) && h.Trusts(cas)))];
         string? id = related.FirstOrDefault(IsMajority)?.Key ?? known?.Key ?? (related is [{ } only] ? only.Key : null);
@@ -33,9 +32,8 @@ internal static class ClusterRecognition
             return id;
         }
 
-        // If the cluster was restored and its CA was replaced, both its cluster ID and its CA have changed. Only the member names then
-        // identify the cluster. Another cluster could use the same names, so rely on the names only if every host of the topology has
-        // responded.
+        // After both a restore and a CA replacement, the cluster has a new ID and a new CA, and can be recognized only by its member names.
+        // Another cluster could use the same names, so rely on the names only if every host of the topology has responded.
         if (clusters.Length > 0)
         {
             return hosts.Count == stale.Members.Count ? clusters.FirstOrDefault(IsMajority)?.Key : null;

@@ -10,8 +10,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Features.Import;
 
 /// <summary>
-/// Starts from an outdated topology and discovers the cluster's current members and settings. The discovery changes nothing. It also works
-/// if the cluster has no quorum or some hosts are unreachable.
+/// Discovers a cluster's current members and settings by inspecting the hosts that an outdated topology lists. This class changes nothing.
+/// It works even if the cluster has no quorum or some hosts are unreachable.
 /// </summary>
 /// <param name="given">The outdated topology.</param>
 /// <param name="importer">Reads the member list from etcd.</param>
@@ -36,9 +36,8 @@ internal sealed class ClusterRefresher(
             ImportedStaging.RequireEmptyOrImported(stagingPath);
         }
 
-        // Use the staging folder's CA and cluster ID only if the folder belongs to the cluster whose topology is being refreshed. The
-        // folder could belong to another cluster that now runs on one of the topology's addresses. With that folder's CA and cluster ID,
-        // EtcdHa could import the other cluster by mistake.
+        // Check that the staging folder belongs to the cluster in the topology before using the folder's CA and cluster ID. If the folder
+        // belonged to another cluster that now runs on one of the topology's addresses, EtcdHa could import that cluster by mistake.
         bool isStagedOwn = staged is not null && IsSameCluster(staged, given);
         var folder = new StagingFolder(stagingPath);
         string? ca = isStagedOwn ? folder.Files.ReadText(folder.CaCertificatePath) : null;
@@ -73,7 +72,8 @@ internal sealed class ClusterRefresher(
         }
 
         _warnings.AddRange(members.Where(m => m.Host is null).Select(
-            m => $"The settings and certificates of {m.Member} were not refreshed from its host: {Describe(m.Member.Address)}."));
+            m => $"The settings and certificates of member {m.Member} were not refreshed from its host. "
+                + $"Reason: {Describe(m.Member.Address)}."));
         return new(
             TopologyRules.Validate(topology).Topology,
             new(current, members.Where(m => m.Host is not null).ToDictionary(m => m.Member.Name, m => m.Host!.Certificates)),
@@ -94,9 +94,9 @@ internal sealed class ClusterRefresher(
     private static bool IsAt(EtcdMember member, EtcdClusterMember entry)
         => UrlOf(entry).Host is var host && (member.Address == host || member.DnsName == host);
 
-    // Returns the name of the member whose host stores the CA's private key. The parameter "decided" names the member that is expected to
-    // store the key. That name is returned unless the member's host has the CA certificate but lacks the key. If the host lacks the key,
-    // the method returns the name of another member whose host has the key, or "none" if no host has the key.
+    // Returns the name of the member whose host stores the CA's private key. Normally, this is the expected member, which the caller passes
+    // in the parameter "decided". If that member's host has the CA certificate but not the key, this method returns another member whose
+    // host has the key. If there is no such member, it returns "none".
     private static string? CaKeyHostOf((EtcdMember Member, SurveyedHost? Host)[] members, string? decided)
         => members.Any(m => m.Member.Name == decided && m.Host is { Ca: not null, Decisions.HasCaKey: false })
             ? members.FirstOrDefault(m => m.Host?.Decisions.HasCaKey == true).Member?.Name ?? EtcdTopology.NoCaKeyHost
@@ -143,8 +143,8 @@ internal sealed class ClusterRefresher(
 
     private ClusterHosts Connect() => new(connector, member => targets.Resolve(member, given));
 
-    // Returns the hosts whose etcd data has the given cluster ID. If no host has such data, returns the hosts that have lost their etcd
-    // data but still have an etcd manifest with the expected member name.
+    // Returns the hosts whose etcd data has the given cluster ID. If there are none, returns the hosts that have no etcd data but still
+    // have the etcd manifest of the member that is expected to run there.
     private SurveyedHost[] HostsOfCluster(string id) => Hosts.Any(h => h.ClusterId == id)
         ? [.. Hosts.Where(h => h.ClusterId == id)]
         : [.. Hosts.Where(h => h.ClusterId is null && h.Name == h.Via.Name)];
@@ -224,9 +224,9 @@ internal sealed class ClusterRefresher(
         static EtcdClusterMember Entry(string name, string url) => new("", name, [url], [], IsLearner: false);
     }
 
-    // Guesses the SSH settings for an entry of etcd's member list, and returns a member with those settings. If the topology has a member
-    // with the entry's address, that member is returned. If not, the SSH settings are copied from the topology's member with the entry's
-    // name. If neither the address nor the name is in the topology, the SSH settings are copied from the topology's first member.
+    // Converts an entry of etcd's member list to a member with guessed SSH settings. If the topology already has a member at the same
+    // address, that member is returned. For a new address, the SSH settings are copied from the topology member with the same name. If the
+    // name is new too, they are copied from the topology's first member.
     private EtcdMember GuessHost(EtcdClusterMember entry)
     {
         string host = UrlOf(entry).Host;

@@ -149,8 +149,8 @@ internal static class HostSettings
         }
     }
 
-    // Splits a list setting that was read from every host, such as etcd's extra arguments, into two parts. "Shared" has the items that
-    // apply to all members. "Own" has the remaining items of each member, by member name.
+    // Takes a setting that is a list, such as etcd's extra arguments, as found on each host, and splits its items into two parts. "Shared"
+    // has the items that apply to all members. "Own" has each member's remaining items, keyed by member name.
     private static (IReadOnlyList<T> Shared, Dictionary<string, IReadOnlyList<T>> Own) Split<T>(
         EtcdTopology topology, Dictionary<string, EtcdTopology> views, Func<EtcdTopology, IReadOnlyList<T>> ofTopology,
         Func<EtcdMember, IReadOnlyList<T>> ofMember, Func<T, string> name)
@@ -185,8 +185,8 @@ internal static class HostSettings
             .ToDictionary(m => m.Name, m => SansOf(m, hosts[m.Name], certificate, [.. ofMember(m), .. listed]));
         string[] shared = [.. listed.Where(san => found.Values.All(sans => sans.Contains(san)))];
 
-        // Find the new SANs that all inspected hosts have in their certificates. A SAN is new if the topology lists it for no member. These
-        // SANs are also assigned to the members whose hosts were not inspected.
+        // Find the SANs that are in the certificates of all inspected hosts, but that the topology does not list for any member. Members
+        // whose hosts were not inspected are assumed to have these SANs too.
         string[] added = found.Count < 2 ? []
             : [.. found.Values.Aggregate((all, sans) => [.. all.Intersect(sans)]).Except(topology.Members.SelectMany(ofMember))];
         return (shared, topology.Members.ToDictionary(m => m.Name, IReadOnlyList<string> (m) =>
@@ -195,9 +195,8 @@ internal static class HostSettings
             : [.. sans.Except(shared)]));
     }
 
-    // Returns the extra SANs of one certificate on a host, in the order in which the host's kubeadmcfg.yaml lists them. An IP address in
-    // the certificate is returned only if kubeadmcfg.yaml or the topology also lists that address. This rule filters out a member's former
-    // IP address, which the certificate may still contain.
+    // Returns the extra SANs of one certificate on a host, in the order of the host's kubeadmcfg.yaml. IP addresses are left out unless
+    // kubeadmcfg.yaml or the topology lists them, because the certificate may still contain an address that the member no longer has.
     private static string[] SansOf(EtcdMember member, SurveyedHost host, string certificate, string[] listed)
     {
         string[] names = ClusterImporter.NamesIn(host.Certificates, certificate);

@@ -11,7 +11,7 @@ using EtcdHa.Core.Transport.Shell;
 
 namespace EtcdHa.Core.Features.Import;
 
-/// <summary>A host that runs an etcd member, inspected before a topology exists.</summary>
+/// <summary>The information that was read from an etcd member's host while a running cluster is being imported into a topology.</summary>
 /// <param name="Manifest">The text of the etcd manifest.</param>
 /// <param name="Settings">The settings that etcd runs with, or would start with. Paths in the settings refer to the host's file system, not
 /// the container's.</param>
@@ -39,7 +39,8 @@ internal sealed record ObservedHost(
 
         """;
 
-    // Prints a certificate file unchanged, except that a private key in the same file is removed and never leaves the host.
+    // A shell function that prints a certificate file. If the file also contains a private key, the function omits the key, so that the key
+    // never leaves the host.
     private const string CertificateFunction = """
         certificate_text() {
             printf 'certificate|%s\n' "$({

@@ -13,7 +13,10 @@ internal sealed class RefreshedStaging(StagingFolder folder, EtcdTopology topolo
 {
     private readonly StagingFiles _files = folder.Files;
 
-    /// <summary>Updates the staging folder. If the call is interrupted, it is safe to call the method again.</summary>
+    /// <summary>
+    /// Updates the staging folder with the files that were read from the hosts. After an interruption, it is safe to call this method
+    /// again.
+    /// </summary>
     /// <exception cref="EtcdLockException"><c>StagingLocked</c>.</exception>
     public void Write(DateTimeOffset now)
     {

@@ -50,8 +50,9 @@ internal static class CaKeyPlacement
 
         if (allFacts.Contains(null))
         {
-            warn("The CA key is not copied: a host could not be inspected, so the cluster may exist already. To copy the key, set "
-                + $"caKeyHost: {topology.Members[0]} in the topology.");
+            warn("The CA key is not copied to any host. EtcdHa copies the key automatically only for a new cluster. "
+                + "A host could not be inspected, so the cluster may exist already. "
+                + $"To copy the key, set caKeyHost: {topology.Members[0]} in the topology.");
         }
 
         return topology;
@@ -99,9 +100,9 @@ internal static class CaKeyPlacement
     private static string DefaultHost(EtcdTopology topology, string stagingPath)
         => new StagingFolder(stagingPath).HasExternalCa(topology.Members[0]) ? EtcdTopology.NoCaKeyHost : topology.Members[0].Name;
 
-    // Checks that a host shows no sign of an earlier etcd installation. An existing CA certificate counts as such a sign only on the first
-    // member's host. The other hosts may have received the CA certificate from Copy-EtcdMemberFiles -Member, before etcd was ever
-    // installed.
+    // Returns true if a host shows no sign of an earlier etcd installation. On the first member's host, an existing CA certificate counts
+    // as such a sign. On the other hosts it does not count, because Copy-EtcdMemberFiles -Member may have copied the CA certificate there
+    // before etcd was ever installed.
     private static bool IsNew(MemberFacts facts) => facts.Etcd is { IsEmpty: true, Stopped: null }
         && (facts.Member.Name != facts.Target.Topology.Members[0].Name
             || facts.State.Paths[CaCertificatePath(facts.Target.Topology)].Kind == PathKind.Absent);

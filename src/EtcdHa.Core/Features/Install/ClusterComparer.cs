@@ -75,8 +75,8 @@ internal sealed class ClusterComparer(ClusterContext context)
         return rows;
     }
 
-    // Returns the command that finishes an interrupted upgrade, if that upgrade has not updated this member yet; otherwise null. Such a
-    // member is expected to have the old etcd image, so its image is not reported as a difference from the topology.
+    // If an etcd upgrade was interrupted before it reached this member, returns the command that finishes the upgrade. Otherwise, returns
+    // null. Until the upgrade is finished, the member's old etcd image is not reported as a difference from the topology.
     private async Task<string?> UnfinishedUpgradeAsync(MemberFacts facts, CancellationToken cancellationToken)
     {
         if (facts.Etcd.Manifest is not { } manifest || ManifestDifference.ImageOf(manifest) == EtcdImage.For(facts.Target.Topology))

@@ -40,8 +40,8 @@ internal sealed class ClusterInstaller
             Command = context.Run.Identity.Command,
         };
 
-        // There are two installation plans: the one that the user confirmed, and one that was recomputed afterwards. Use the steps of the
-        // recomputed plan, but number them as in the confirmed plan.
+        // There are two installation plans: the plan that the user confirmed, and a plan that was recomputed after the confirmation. Use
+        // the steps of the recomputed plan, but give each step the number that it had in the confirmed plan.
         _recorder = new(_run, context.Events, context.Clock)
         {
             Steps = [.. approved.Steps.Select(
@@ -60,8 +60,8 @@ internal sealed class ClusterInstaller
     public MemberRunner Members { get; }
 
     /// <summary>
-    /// Whether running the plan starts a new or fully stopped cluster. This is true if etcd is not running on any host and the plan
-    /// includes a majority of the members.
+    /// Whether running the plan starts a cluster that is new or completely stopped. This is true if two conditions are met: etcd is not
+    /// running on any host, and the plan includes a majority of the members.
     /// </summary>
     public bool StartsCluster
         => !Plan.IsEmpty && !Plan.Hosts.Any(h => h.IsEtcdRunning) && Request.Members.Count > Request.Topology.Members.Count / 2;

@@ -65,15 +65,15 @@ internal sealed class ClusterPlanner(ClusterContext context)
             EtcdMember member = facts.Member;
             if (view is not null)
             {
-                // Predict whether this member can restart safely. For a healthy member, assume that all other members that the plan changes
-                // are healthy too. They will be healthy by the time of this restart, because the plan changes unhealthy members first and
-                // waits for them to recover.
+                // Predict whether the cluster keeps its quorum while this member restarts. The plan fixes the unhealthy members that it
+                // changes, and waits for them to recover, before it restarts a healthy member. So if this member is healthy, count every
+                // member that the plan changes as healthy.
                 ClusterView then = view.Find(member) is { ServingState: EtcdServingState.Serving } ? view.WithHealthy(changed) : view;
                 decisions[member.Name] = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Restart, member), then, TimeSpan.Zero);
             }
 
-            // After a restart with the new manifest, the member must be able to rejoin the cluster as the same member. If it could not
-            // rejoin, report the member's host as failed, so that no plan is created.
+            // Check that the member could rejoin the cluster under its current identity after a restart with the new manifest. If the check
+            // fails, report the member's host as failed. No plan is created if any host has failed.
             string manifest = EtcdManifest.Write(request.Topology, member);
             if (RestartRule.Refusal(facts.Target.HostName, member, manifest, facts.Etcd, view) is { } refusal)
             {
@@ -190,8 +190,8 @@ internal sealed class ClusterPlanner(ClusterContext context)
         Before = step.Before is null ? null : new EtcdPlanState { Sha256 = Sha256(step.Before) },
         After = new EtcdPlanState { Sha256 = step.After is null ? null : Sha256(step.After) },
 
-        // Show a diff for every existing file that changes. For a new file, show the content only if it is the topology file, because all
-        // other new files are generated from the topology.
+        // Show a diff for every existing file that the plan changes. Do not show the content of new files, because they are generated from
+        // the topology. The exception is a new topology file, which is shown in full.
         Diff = step is { After: { } after } and ({ Before: not null } or { Member: null })
             ? TextDiff.Unified(step.Before ?? "", after)
             : "",

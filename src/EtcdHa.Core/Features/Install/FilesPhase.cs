@@ -29,8 +29,8 @@ internal sealed class FilesPhase : HostPhase
 
     public override Task ApplyAsync(HostSession session, MemberTarget target, StepTools tools, CancellationToken cancellationToken)
     {
-        // Read the member's private keys from the staging folder only after connecting to its host, so that the keys are not in memory
-        // while the member waits for its turn.
+        // Read the member's private keys from the staging folder as late as possible, after connecting to the member's host. This keeps the
+        // keys out of memory while EtcdHa is still working on other members.
         (IReadOnlyList<StagedFile> pki, string config) = StagedMember.Read(
             target.StagingPath, target.Member, target.IncludesCaKey(), isPlanned: true);
         return MemberFilesCopier.CopyAsync(
@@ -39,8 +39,8 @@ internal sealed class FilesPhase : HostPhase
 
     public override IEnumerable<EtcdDifference> Compare(MemberDifferences host) => host.OfFiles();
 
-    // Checks the member's private keys that are missing from the staging folder. Each such key must exist on the member's host and must
-    // match its certificate. The CA's private key is not checked, because etcd does not need it and the operator may store it elsewhere.
+    // Checks that each of the member's private keys that the staging folder lacks still exists on the member's host and matches its
+    // certificate. The CA's private key is not checked, because etcd does not need it and the operator may store it elsewhere.
     private static void RequireKeptKeys(MemberFacts facts, StagedMemberPlan staged)
     {
         IReadOnlyList<string> names = KubeadmCertificates.FilesOf(facts.Target.Expected().IncludesCaKey);
@@ -65,9 +65,9 @@ internal sealed class FilesPhase : HostPhase
             };
         }
 
-        // Checks whether the host still has the private key that matches a certificate in the staging folder. Reading the key requires
-        // openssl on the host. Without openssl, the check passes if the key file exists and the host's certificate equals the staging
-        // folder's.
+        // Checks whether the host still has the private key for a certificate in the staging folder. Comparing the key with the certificate
+        // requires openssl on the host. If openssl is missing, this method checks only that the key file exists, and that the host and the
+        // staging folder have the same certificate.
         bool IsKept(string name)
         {
             string certificate = name[..^".key".Length] + ".crt";

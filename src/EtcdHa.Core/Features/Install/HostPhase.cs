@@ -9,9 +9,7 @@ namespace EtcdHa.Core.Features.Install;
 /// </summary>
 internal abstract class HostPhase
 {
-    /// <summary>
-    /// The section of the plan, such as the kubelet section, that lists the steps of this part of a member's installation.
-    /// </summary>
+    /// <summary>The section of the plan in which the steps of this class are listed, for example the kubelet section.</summary>
     public abstract EtcdPlanPhase PlanPhase { get; }
 
     /// <summary>The text that the progress bar shows while this part of a member's installation runs.</summary>
@@ -40,7 +38,7 @@ internal abstract class HostPhase
     public abstract IEnumerable<EtcdDifference> Compare(MemberDifferences host);
 }
 
-/// <summary>Collects the host facts and warnings that are found while the installation on one host is planned.</summary>
+/// <summary>Collects information about one host, and any warnings, while the installation plan for that host is being created.</summary>
 internal sealed class PhaseFindings(EtcdPlanHost host)
 {
     public EtcdPlanHost Host { get; set; } = host;

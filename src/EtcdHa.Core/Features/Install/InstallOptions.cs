@@ -10,8 +10,8 @@ internal sealed record InstallOptions
     public bool ChecksHosts { get; init; }
 
     /// <summary>
-    /// Whether -WhatIf was specified. Normally, an installation cleans up after an interrupted command and resets etcd's CrashLoopBackOff
-    /// delay, even if its plan has no steps. If this property is true, the installation skips both actions.
+    /// Whether -WhatIf was specified. If true, the installation skips two tasks that normally run even when the plan is empty: cleaning up
+    /// after an interrupted command, and resetting etcd's CrashLoopBackOff delay.
     /// </summary>
     public bool IsDryRun { get; init; }
 

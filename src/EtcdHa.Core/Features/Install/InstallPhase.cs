@@ -11,8 +11,8 @@ using EtcdHa.Core.Staging;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Installs etcd as part of a larger operation, such as a restore. The exact installation steps are not known when that operation is
-/// planned. Its plan therefore lists every change that the installation might make.
+/// Installs etcd as part of a larger operation, such as a restore. The plan of the larger operation lists every change that the
+/// installation might make, because the exact changes are not known when that plan is created.
 /// </summary>
 internal static class InstallPhase
 {
@@ -39,7 +39,8 @@ internal static class InstallPhase
     public static EtcdPhaseChange[] FileChanges(EtcdTopology topology, IReadOnlyList<EtcdMember> members) =>
     [
         .. Change.On(
-            members, $"write {MemberSteps.KubeadmConfigPath} and the certificates in {topology.CertificatesDirectory}, unless up to date"),
+            members,
+            $"write {MemberSteps.KubeadmConfigPath} and the certificates in {topology.CertificatesDirectory}, unless they are up to date"),
         .. Change.On(members.Where(topology.HoldsCaKey), "copy the CA's private key to this host, which is the topology's caKeyHost"),
     ];
 
@@ -49,8 +50,8 @@ internal static class InstallPhase
         => Change.On(members, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(topology)}, and {effect}");
 
     /// <summary>
-    /// Returns a plan step that runs the checks of Test-EtcdHost. The checks write temporary files and listen on etcd's ports. Making them
-    /// a plan step ensures that they run only after the hosts are locked, and never with -WhatIf.
+    /// Returns a plan step that runs the checks of Test-EtcdHost. The checks write temporary files and listen on etcd's ports, so they must
+    /// not run with -WhatIf or before the hosts are locked. Running the checks as a plan step guarantees both conditions.
     /// </summary>
     /// <param name="anyData">Whether the checks accept existing etcd data from any member or cluster. Pass true if the calling operation
     /// replaces the data.</param>

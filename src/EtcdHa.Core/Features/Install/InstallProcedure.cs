@@ -22,7 +22,7 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         : this(context, ClusterPlanner.RequestOf(saved))
         => _approved = saved;
 
-    /// <summary>The parts of the installation that run on every member's host, in order.</summary>
+    /// <summary>The installation stages that run on every member's host, in the order in which they run.</summary>
     public static IReadOnlyList<HostPhase> OnHosts { get; } =
     [
         new KubeletPhase(),     // Configure the kubelet to be a service manager for etcd.
@@ -136,13 +136,13 @@ internal sealed class InstallProcedure(ClusterContext context, PlanRequest reque
         return ValueTask.CompletedTask;
     }
 
-    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them. The
-    // omission is safe: the PlanDrift class uses the detailed plan to detect files that change after the user has confirmed.
+    // Summarizes the plan's steps for the confirmation prompt. The summary omits file names, because the detailed plan lists them. Files
+    // that change after the user has confirmed are still detected, because that check (PlanDrift) uses the detailed plan.
     private static EtcdPhaseChange[] Changes(IEnumerable<EtcdPlanStep> steps) =>
     [
         .. steps.Select(step => new EtcdPhaseChange(step.HostName is null ? "workstation" : step.Member!.Name, step.Phase switch
         {
-            EtcdPlanPhase.Workstation => "write the planned files in the staging folder",
+            EtcdPlanPhase.Workstation => "write the plan's files to the staging folder",
             EtcdPlanPhase.Kubelet => step.RestartsUnit is null ? "configure the kubelet" : "restart the kubelet",
             EtcdPlanPhase.Files => "copy files",
             EtcdPlanPhase.BackupTimer => "install the backup timer",

@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
 /// Reissues certificates in the staging folder for members that are about to be reinstalled. A member needs new certificates if its
-/// existing certificates contain an old IP address, or if their private keys are lost. After a cluster import, a refresh of the staging
-/// folder, or Remove-EtcdStaging, the private keys exist only on the member's host. Losing that host then also loses the keys.
+/// existing certificates contain an old IP address, or if their private keys are lost. The keys are lost if the member's host is lost and
+/// the staging folder has no copy. The staging folder has no copy after Import-EtcdCluster or Remove-EtcdStaging.
 /// </summary>
 internal static class MemberCertificatesPhase
 {
@@ -27,7 +27,7 @@ internal static class MemberCertificatesPhase
         return [.. members.Where((_, i) => needsNew[i])];
     }
 
-    /// <summary>Returns the stage of an operation that reissues the given members' certificates in the staging folder.</summary>
+    /// <summary>Creates an operation phase that, when it runs, reissues the given members' certificates in the staging folder.</summary>
     /// <param name="members">The members that need new certificates, as returned by <see cref="FindAsync"/>.</param>
     public static Phase For(ClusterContext context, IReadOnlyList<EtcdMember> members)
         => new("issue-certificates", "Reissue the certificates in the staging folder that are invalid or whose private keys are missing")

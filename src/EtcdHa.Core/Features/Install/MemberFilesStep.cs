@@ -9,7 +9,7 @@ namespace EtcdHa.Core.Features.Install;
 internal sealed class MemberFilesStep(ClusterContext context, IReadOnlyList<EtcdMember> members)
     : StepProcedure(context, members, "copy-files", "Copy the certificates and kubeadm configurations")
 {
-    /// <summary>Whether to replace a different CA certificate on a host.</summary>
+    /// <summary>Whether to replace a host's CA certificate if it differs from the CA certificate in the staging folder.</summary>
     public bool ReplacesCa { get; init; }
 
     protected override string? Disruption

@@ -29,7 +29,7 @@ internal sealed class MemberRunner(
     /// </summary>
     public Task PrepareAsync(CancellationToken cancellationToken) => RunInParallelAsync(startsEtcd: false, cancellationToken);
 
-    /// <summary>Runs the installation steps that start etcd, on the hosts in parallel.</summary>
+    /// <summary>Runs the installation steps that start etcd. The hosts are processed in parallel.</summary>
     /// <exception cref="HostsFailedException">The cluster is new, and so many hosts have failed that the remaining hosts cannot form a
     /// quorum.</exception>
     public Task StartAsync(CancellationToken cancellationToken)
@@ -41,17 +41,15 @@ internal sealed class MemberRunner(
         {
             recorder.Abort(recorder.Open, string.Create(
                 CultureInfo.InvariantCulture,
-                $"etcd was not started: only {ready} of {all} members are ready, but a new cluster needs at least {plan.Quorum}"));
+                $"etcd was not started: only {ready} of {all} members are ready to start, but a new cluster needs at least {plan.Quorum}"));
             throw new HostsFailedException();
         }
 
         return RunInParallelAsync(startsEtcd: true, cancellationToken);
     }
 
-    /// <summary>
-    /// Executes the plan on the hosts where it restarts a running etcd or kubelet. These hosts are changed one at a time.
-    /// </summary>
-    /// <exception cref="HostsFailedException">An earlier part of the plan failed on some host. The member on that host may be down, so no
+    /// <summary>Installs the members whose running etcd or kubelet must be restarted. These members are changed one at a time.</summary>
+    /// <exception cref="HostsFailedException">An earlier installation step failed on a host. The member on that host may be down, so no
     /// other member is restarted.</exception>
     public Task RollAsync(CancellationToken cancellationToken)
     {
@@ -74,8 +72,8 @@ internal sealed class MemberRunner(
         {
             try
             {
-                // Before starting etcd, the host must be inspected again; passing null as the known host state forces this. All other
-                // installation steps reuse the host state that was read when the plan was created.
+                // Pass null for the installation steps that start etcd, so that the host is inspected again first. All other steps reuse
+                // the host state that was read when the plan was created.
                 MemberFacts? known = startsEtcd ? null : planned.Facts.First(facts => facts.Member.Name == member.Name);
                 await PhasesAsync(member, InstallProcedure.OnHosts.Where(p => p.StartsEtcd == startsEtcd), isAlone: false, known, token);
             }
@@ -87,9 +85,8 @@ internal sealed class MemberRunner(
         },
         cancellationToken);
 
-    // Runs several groups of installation steps on one host, in order. For example, one group configures the kubelet, and the next group
-    // copies files. If the host has no etcd yet, the groups may overlap to save time: the next group starts while the previous group is
-    // still waiting, for example for the kubelet to start.
+    // Runs the installation phases on one host, in order. A phase is a group of steps, such as the steps that configure the kubelet. If the
+    // host has no etcd yet, a phase may start while the previous phase is still waiting, for example for the kubelet to start.
     private async Task PhasesAsync(
         EtcdMember member, IEnumerable<HostPhase> phases, bool isAlone, MemberFacts? known, CancellationToken cancellationToken)
     {
@@ -118,8 +115,8 @@ internal sealed class MemberRunner(
         await Task.WhenAll(begun);
     }
 
-    // Runs one group of installation steps on one host, such as the steps that configure the kubelet. Pass isAlone = true if no other
-    // member is being changed at the same time. Only then may the steps restart a running etcd.
+    // Runs one installation phase, such as the kubelet configuration, on one host. The phase may restart a running etcd only if isAlone is
+    // true, which means that no other member is being changed at the same time.
     private async Task PhaseAsync(EtcdMember member, HostPhase phase, bool isAlone, StepTools tools, CancellationToken cancellationToken)
     {
         EtcdPlanStep[] steps = [.. recorder.OpenAt(member).Where(s => s.Phase == phase.PlanPhase)];
@@ -129,9 +126,8 @@ internal sealed class MemberRunner(
         var hook = new QuorumGuardHook(isAlone ? _quorumGuard : null, session, target, new PlanStepHook(steps, session.HostName, recorder));
         await phase.ApplyAsync(session, target, tools with { Hook = hook }, cancellationToken);
 
-        // The call above succeeded, so all of these plan steps are complete. Mark any unmarked step as done. A step can be unmarked if the
-        // host made the change but its response was lost. The step was then retried, found nothing to change, and was therefore never
-        // marked.
+        // The installation phase succeeded, so record any of its plan steps that are still open as done. A step stays open if the host made
+        // the change but the host's response was lost: the retry then finds nothing to change and records nothing.
         foreach (EtcdPlanStep step in recorder.Open.Intersect(steps))
         {
             recorder.Done(step, step.After.Sha256);

@@ -20,16 +20,17 @@ internal sealed class PlanBuilder(
                 .Select(c => Step(host, c.Phase, c.Change)).ToArray()),
         ];
 
-        // Order the plan's steps in two groups of hosts. The first group has the hosts where the plan does not restart or stop a running
-        // etcd. These hosts are changed in parallel, because the members of a new cluster must start together to form a majority. The
-        // second group has the remaining hosts, which are changed one at a time.
+        // Sort the plan's steps into two groups. The first group contains the steps for hosts on which no running etcd is restarted or
+        // stopped. These hosts are changed in parallel, because the members of a new cluster must start together to form a majority. The
+        // second group contains the steps for the remaining hosts, which are changed one at a time.
         EtcdPlanStep[] together = [.. found.Where(steps => !steps.Any(s => s.IsDisruptive)).SelectMany(s => s).OrderBy(s => s.Phase)];
         IEnumerable<EtcdPlanStep> oneByOne = found.Where(steps => steps.Any(s => s.IsDisruptive)).SelectMany(s => s);
         return [.. before.Concat(together).Concat(oneByOne).Select((step, i) => step with { Number = i + 1 })];
     }
 
     /// <summary>
-    /// Returns a SHA-256 hash of the type, owner, mode and content hash of every inspected path. Timestamps are not included.
+    /// Returns one SHA-256 hash that summarizes the state of all inspected files and directories on a host. The hash covers each path's
+    /// type, owner, mode and content, but not its timestamps.
     /// </summary>
     public static string StateSha256(HostState state) => Sha256Sum.Of(string.Concat(state.Paths.OrderBy(p => p.Key, StringComparer.Ordinal)
         .Select(p => $"{p.Key}|{p.Value.Kind}|{p.Value.Owner}|{StepChange.Octal(p.Value.Mode)}|{p.Value.Sha256}\n")));

@@ -3,8 +3,8 @@ using EtcdHa.Core.Documents.Pki;
 namespace EtcdHa.Core.Features.Install;
 
 /// <summary>
-/// Compares a saved plan with a newly computed plan for the same topology and settings. Every value in the saved plan is compared if it can
-/// be computed again. The comparison therefore also detects manual edits to the plan file.
+/// Compares a saved plan with a newly computed plan for the same topology and settings. The comparison covers all values that can be
+/// recomputed, so it also detects manual edits to the saved plan file.
 /// </summary>
 internal static class PlanDrift
 {
@@ -51,7 +51,7 @@ internal static class PlanDrift
         bool HasHost(EtcdPlanStep step) => plan.Hosts.Any(h => (h.Member.Name, h.HostName) == (step.Member?.Name, step.HostName));
         foreach (EtcdPlanStep step in plan.Steps.Where(s => s.HostName is not null && !HasHost(s)))
         {
-            yield return Text(step, "is to be changed on a host that is missing from the plan's list of hosts");
+            yield return Text(step, "belongs to a host that is missing from the plan's list of hosts");
         }
     }
 
@@ -75,8 +75,8 @@ internal static class PlanDrift
             {
                 yield return Text(
                     step,
-                    $"has the target state {Describe(planned.After)} in the plan, "
-                    + $"but the topology and staging folder now require the state {Describe(step.After)}");
+                    $"would become {Describe(planned.After)} according to the plan, "
+                    + $"but the topology and staging folder now require {Describe(step.After)}");
             }
             else if (step.RestartsEtcd && !planned.RestartsEtcd)
             {
@@ -101,9 +101,9 @@ internal static class PlanDrift
     private static bool IsGeneratedInRun(EtcdPlanStep planned) => planned is { Phase: EtcdPlanPhase.Files, After.Sha256: null }
         && KubeadmCertificates.FilesOf(includeCaKey: true).Any(file => planned.Target.EndsWith("/" + file, StringComparison.Ordinal));
 
-    // Compares a newly computed plan step with the same step in the saved plan. Returns true if the two steps make a different kind of
-    // change, or give a different reason for the change. Always returns false for a step that restarts a systemd unit or generates a
-    // certificate. The reason that such a step gives is normally different when an interrupted plan is resumed.
+    // Checks whether a step of a newly computed plan differs from the same step of the saved plan, either in its kind of change or in the
+    // reason for that change. Steps that restart a systemd unit or generate a certificate never count as different, because their reason
+    // normally changes when an interrupted plan is resumed.
     private static bool HasDifferentReason(EtcdPlanStep step, EtcdPlanStep planned)
         => step.RestartsUnit is null && !IsGeneratedInRun(planned)
             && planned is not { Phase: EtcdPlanPhase.Workstation, After.Sha256: null }

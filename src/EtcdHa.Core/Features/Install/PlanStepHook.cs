@@ -4,7 +4,9 @@ using EtcdHa.Core.Host;
 
 namespace EtcdHa.Core.Features.Install;
 
-/// <summary>Rejects any change on a host that is not a step in the plan, and records each change that is made.</summary>
+/// <summary>
+/// Ensures that EtcdHa changes a host only as the plan specifies. Rejects any unplanned change, and records each change that is made.
+/// </summary>
 internal sealed class PlanStepHook(IReadOnlyList<EtcdPlanStep> steps, string hostName, RunRecorder recorder) : IChangeHook
 {
     public Task StartingAsync(IReadOnlyList<StepChange> changes, CancellationToken cancellationToken)

@@ -25,9 +25,8 @@ internal sealed record StagedPlan(
         IReadOnlyList<string>[] missing = [.. members.Select(m => folder.Certificates(topology, m, now).Missing())];
         WorkstationStep?[] steps =
         [
-            // Add a plan step that writes topology.yaml to the staging folder, unless the folder already has the same topology. When
-            // comparing the two topologies, ignore the cluster ID if only one of them has it. A new cluster's ID needs no plan step,
-            // because it is saved separately.
+            // Write topology.yaml to the staging folder, unless that file already matches the command's topology. If only one of the two
+            // topologies has a cluster ID, ignore that difference, because a new cluster's ID is saved outside the plan.
             StagedTopology.Find(stagingPath) is { } copy && (copy.ClusterId is null || topology.ClusterId is null)
                 && StagedTopology.AreEqual(copy with { ClusterId = null }, topology with { ClusterId = null }) ? null
                 : Text("Write the topology", null, folder, folder.TopologyPath, StagedTopology.Text(topology)),
@@ -54,13 +53,13 @@ internal sealed record StagedPlan(
                 .ToDictionary(f => f.RelativePath, f => f.Content);
             if (ca is not null && all.Any(f => f == KubeadmCertificates.CaCertificateFile && IsMissing(f)))
             {
-                // The member's subfolder of the staging folder does not have its copy of the CA certificate yet. Build the plan with the
-                // original CA certificate instead, because the copy will be identical.
+                // The CA certificate has not been copied to the member's subfolder of the staging folder yet. The copy will be identical to
+                // the original, so read the original to build the plan.
                 staged[KubeadmCertificates.CaCertificateFile] = folder.Files.Read(folder.CaCertificatePath);
             }
 
-            // The content of a file that has not been generated yet must be null. Keep the cast to a nullable type: without it, C# converts
-            // null to an empty ReadOnlyMemory, and the plan would show the file as empty.
+            // A file that has not been generated yet must have null as its content, so that the plan does not show an empty file. The cast
+            // to a nullable type is required, because C# would otherwise convert null to an empty ReadOnlyMemory.
             return
             [
                 .. all.Select(f => new PlannedFile(
@@ -141,11 +140,11 @@ internal sealed record WorkstationStep(string Action, EtcdMember? Member, string
     public required Func<DateTimeOffset, CancellationToken, Task> ApplyAsync { get; init; }
 
     /// <summary>
-    /// Whether this plan step can run in parallel. All steps that have this property set start together, after the plan's remaining staging
-    /// folder steps have run.
+    /// Whether this step on the staging folder can run in parallel with other steps. The sequential steps run first, and all parallel steps
+    /// then start together.
     /// </summary>
     public bool IsIndependent { get; init; }
 }
 
-/// <summary>The files in the staging folder that are to be copied to a member's host.</summary>
+/// <summary>The files that the plan copies from the staging folder to one member's host.</summary>
 internal sealed record StagedMemberPlan(EtcdMember Member, string KubeadmConfig, IReadOnlyList<PlannedFile> Pki);

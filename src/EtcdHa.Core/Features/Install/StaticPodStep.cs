@@ -35,9 +35,9 @@ internal sealed class StaticPodStep(ClusterContext context, IReadOnlyList<EtcdMe
             session, target with { Settings = new() { StaleData = StaleData } }, expected, Generator, tools, cancellationToken);
         if (pod.Status == EtcdChange.Unchanged)
         {
-            // Reset the kubelet's CrashLoopBackOff delay for etcd, even though the manifest is unchanged. etcd may have been crashing
-            // because of another file, and an earlier cmdlet in the pipeline may have just repaired that file. The reset lets etcd start
-            // right away.
+            // The etcd manifest is unchanged, but reset the kubelet's CrashLoopBackOff delay for etcd anyway. etcd may have been crashing
+            // because of a problem in some other file, and an earlier cmdlet in the pipeline may have just repaired that file. Without the
+            // delay, etcd can start right away.
             await CrashBackOff.TryClearAsync(session, Topology, target.Member, tools.Log, cancellationToken);
         }
 

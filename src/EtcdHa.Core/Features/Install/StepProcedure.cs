@@ -28,8 +28,8 @@ internal abstract class StepProcedure(ClusterContext context, IReadOnlyList<Etcd
 
     public sealed override Task<ProcedurePlan> PlanAsync(CancellationToken cancellationToken)
     {
-        // Prefer the copy of the topology that Context.Guard holds. Context.Guard checks that the hosts belong to this cluster, and may add
-        // the cluster ID to its copy. On the first call of this method, the hosts have not been checked yet, so there is no copy.
+        // If the safety checks (Context.Guard) have already run, use their copy of the topology, because they may have added the cluster ID
+        // to it. On the first call of this method, the checks have not run yet.
         Topology = Context.Guard?.Topology ?? Topology;
         Failure[] leftOut = [.. members.Select(TryCheck).OfType<Failure>()];
         EtcdMember[] ready = [.. members.Except(leftOut.Select(failure => failure.Member!))];

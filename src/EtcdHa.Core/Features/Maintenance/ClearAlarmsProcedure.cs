@@ -31,8 +31,8 @@ internal sealed class ClearAlarmsProcedure(ClusterContext context, long? keepRev
                 IsPointOfNoReturn = true,
             }.When(freesSpace),
 
-            // If etcd's CORRUPT alarm is active, drop the preconditions of the defragmentation step. Preconditions are checked before any
-            // step runs, so the alarm would not be cleared yet. The quorum guard would see the alarm and refuse the whole command.
+            // If etcd's CORRUPT alarm is active, skip the advance quorum check for the defragmentation. That check runs before the plan has
+            // cleared the alarm, so the quorum guard would see the alarm and refuse the whole command.
             state.Any(alarm => alarm.Alarm == EtcdAlarmKind.Corrupt) ? defragment with { Preconditions = [] } : defragment,
             Disarm(EtcdAlarmKind.NoSpace, "Verify that every database is below 90 % of its quota"),
         ]);

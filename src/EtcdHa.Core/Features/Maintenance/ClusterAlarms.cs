@@ -36,9 +36,9 @@ internal sealed class ClusterAlarms(ClusterContext context, QuorumGuard quorumGu
     /// Verifies that the cause of the given etcd alarms is resolved, and then disarms the alarms. All the alarms must have the same type.
     /// The caller must already have locked the hosts.
     /// </summary>
-    /// <exception cref="EtcdClusterException">These errors are thrown before any alarm is disarmed: <c>DataInconsistent</c>,
-    /// <c>DataComparisonFailed</c>, <c>DatabaseQuotaExceeded</c>, <c>DatabaseSizeUnknown</c>. These errors are thrown after the attempt to
-    /// disarm the alarms: <c>AlarmDisarmFailed</c>, <c>ClusterNotWritable</c>.</exception>
+    /// <exception cref="EtcdClusterException">If the verification fails, no alarm is disarmed, and the error is <c>DataInconsistent</c>,
+    /// <c>DataComparisonFailed</c>, <c>DatabaseQuotaExceeded</c> or <c>DatabaseSizeUnknown</c>. If a later step fails, the error is
+    /// <c>AlarmDisarmFailed</c> or <c>ClusterNotWritable</c>.</exception>
     public async Task ClearAsync(IReadOnlyList<EtcdAlarm> alarms, CancellationToken cancellationToken)
     {
         ClusterView view = await quorumGuard.ObserveAsync(context.Topology.Members, cancellationToken);

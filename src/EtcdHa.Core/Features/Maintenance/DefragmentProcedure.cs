@@ -18,8 +18,8 @@ internal sealed class DefragmentProcedure(ClusterContext context, IReadOnlyList<
         [new Defragmentation(Context, QuorumGuard, policy).PhaseFor([.. state.Select(d => d.Member)])]);
 
     /// <summary>
-    /// Returns the members' databases for which a defragmentation would free enough disk space. The remaining databases are skipped, and
-    /// are reported to the user as unchanged.
+    /// Selects the members whose etcd database is worth defragmenting, because enough disk space would be freed. The remaining members are
+    /// skipped, and are reported to the user as unchanged.
     /// </summary>
     protected override async Task<IReadOnlyList<EtcdDefragmentation>> ObserveAsync(CancellationToken cancellationToken)
     {

@@ -128,9 +128,9 @@ internal sealed class Defragmentation(ClusterContext context, QuorumGuard quorum
         return before with { Status = EtcdChange.Updated, SizeAfter = Of(after, member).SizeBefore, Duration = took };
     }
 
-    // Takes a new backup after EtcdHa has aborted a scheduled backup in order to defragment a member. The new backup is taken on the
-    // leader's host. This method also starts the backup service on the defragmented member's host, to clear the failed state in which the
-    // aborted backup left that systemd service.
+    // Repeats a scheduled backup that EtcdHa aborted in order to defragment a member. The new backup is taken on the leader's host.
+    // Aborting a backup leaves the systemd backup service in the failed state on the defragmented member's host. This method starts the
+    // service on that host too, which clears the failed state.
     private async Task RetryBackupAsync(EtcdMember member, CancellationToken cancellationToken)
     {
         EtcdMember leader = (await quorumGuard.ObserveAsync([], cancellationToken)).Endpoint ?? member;

@@ -11,8 +11,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
 
     protected override ProcedurePlan Plan(ClusterView state)
     {
-        // Start the cleanly stopped members first, and the members on unreachable hosts last. The order matters because the command skips
-        // all remaining members as soon as one member fails to start.
+        // Choose the start order: first the members that were stopped with Stop-EtcdMember, and last the members on unreachable hosts. The
+        // members that are most likely to fail come last, because the first failure makes the command skip all remaining members.
         ILookup<bool, EtcdMemberStatus> down = members.Select(m => MemberStatuses.Of(state, m, state.Find(m), ""))
             .Where(m => m.State is not (EtcdMemberState.Healthy or EtcdMemberState.CatchingUp))
             .OrderBy(m => m.State switch { EtcdMemberState.Stopped => 0, EtcdMemberState.Unknown => 2, _ => 1 })
@@ -20,7 +20,7 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
         EtcdMember[] startable = [.. down[true].Select(m => m.Member!)];
         return new($"Start members of {Topology}",
         [
-            new("start-members", "Start the members, and wait until they are healthy and have the same data as the others")
+            new("start-members", "Start the members, and wait until they are healthy and have the same data as the rest of the cluster")
             {
                 Pending = Change.On(
                     startable, $"move the manifest back to {MemberSteps.ManifestPath} if needed, and let the kubelet start etcd"),
@@ -49,8 +49,8 @@ internal sealed class StartMembersProcedure(ClusterContext context, IReadOnlyLis
             await MemberStop.WaitUntilHealthyAsync(
                 QuorumGuard, startable, Context.Settings.HealthTimeout, Context.Clock, cancellationToken);
 
-        // Check that the newly started members have the same data as the other members. The check is needed only if the cluster had no
-        // quorum before these members started. If the cluster had a quorum, the quorum guard has already compared the data.
+        // If the cluster had no quorum before the members were started, check now that they have the same data as the other members. If the
+        // cluster had a quorum, the quorum guard has already made this comparison.
         if (!hadQuorum)
         {
             await DataComparison.CheckStartedAsync(Context.Etcd, view, startable, Context.Events.Warning, cancellationToken);

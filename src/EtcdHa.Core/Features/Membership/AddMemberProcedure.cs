@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Features.Membership;
 internal sealed record AddMemberState(ClusterMembership Joining, bool IsListed, bool HasOldData, int MembersBefore)
 {
     /// <summary>
-    /// Whether the new member's host already passed the preflight checks in an interrupted attempt. The checks are then skipped, because
-    /// the partly configured host would fail them.
+    /// Whether an earlier, interrupted Add-EtcdMember already passed the preflight checks on the new member's host. If so, the checks are
+    /// not repeated, because the host is now partly configured and would fail them.
     /// </summary>
     public bool IsResumed { get; init; }
 }

@@ -65,9 +65,9 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => new ClusterPlanner(context).PlanAsync(_request, cancellationToken);
 
     /// <summary>
-    /// Checks that the member's host has either the cluster's etcd CA or no etcd CA. Use this method when the host still has old etcd data
-    /// that will be moved aside later. In that situation, the full check (<see cref="RequireInstallableAsync"/>) cannot be used, because it
-    /// cannot plan an installation while the old data is in place.
+    /// Throws if the member's host has an etcd CA that differs from the cluster's CA. Use this method instead of
+    /// <see cref="RequireInstallableAsync"/> while the host still has old etcd data that will be moved aside. That method cannot plan the
+    /// installation until the old data is gone.
     /// </summary>
     public Task RequireSameCaAsync(CancellationToken cancellationToken)
         => InstallPhase.RequireSameCaAsync(context, _request, cancellationToken);
@@ -108,8 +108,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
     }
 
     /// <summary>
-    /// Checks whether an earlier membership change for this member was interrupted and must be finished with
-    /// <paramref name="finishCommand"/>. EtcdHa records that command on the member's host while the change is unfinished.
+    /// Checks whether the member's host has a record of an unfinished membership change that <paramref name="finishCommand"/> would finish.
+    /// Such a record remains on the host if a membership change is interrupted.
     /// </summary>
     public async Task<bool> IsRecordedAsync(string finishCommand, CancellationToken cancellationToken)
         => (await OperationRecord.FindAsync(context.Hosts, [Member], OperationKind.MemberChange, cancellationToken))
@@ -304,7 +304,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
 
         void WarnNotUpdated(EtcdMember other, Exception error)
             => context.Events.Warning(
-                $"{other}: kubeadmcfg.yaml still has the old member list ({error.Message}). Run Install-EtcdCluster to update the file.");
+                $"{other}: kubeadmcfg.yaml could not be updated and still has the old member list ({error.Message}). "
+                + "Run Install-EtcdCluster to update the file.");
     }
 
     private bool IsHealthy(ClusterView view) => view.Find(Member) is { ServingState: EtcdServingState.Serving };
@@ -314,8 +315,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         => context.StartPoll(context.Settings.HealthTimeout).UntilAsync(
             () => _quorumGuard.ObserveAsync([], cancellationToken), isReached, cancellationToken);
 
-    // Checks that the member's new IP address belongs to the host that has the member's data. Also checks that the member is not stopped,
-    // because changing the address would not start a stopped member.
+    // Checks that the host at the member's new IP address has the member's data. Also checks that the member is not stopped, because a
+    // stopped member would stay stopped after the address change.
     private async Task RequireSameHostAsync(string id, CancellationToken cancellationToken)
     {
         HostSession session = await context.Hosts.OpenAsync(Member, cancellationToken);
@@ -368,9 +369,8 @@ internal sealed class ClusterMembership(ClusterContext context, EtcdMember membe
         }
     }
 
-    // Returns how many Raft entries a learner may be behind the cluster and still be promoted to a voting member. This limit is stricter
-    // than etcd's own. etcd promotes a learner that has reached 90 % of the leader's Raft index, and such a learner can still be very far
-    // behind.
+    // Returns the largest lag, in Raft entries, at which a learner may be promoted to a voting member. etcd's own rule is too lax: it
+    // requires only 90 % of the leader's Raft index, which can leave the learner very far behind.
     private static ulong MaxLag(ulong newest) => Math.Clamp(newest / 100, 10, 1000);
 
     private async Task<EtcdQuorumMember> WaitForCatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)

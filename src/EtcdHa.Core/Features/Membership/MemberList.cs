@@ -41,8 +41,8 @@ internal sealed class MemberList(ClusterContext context, EtcdQuorum cluster)
     {
         MemberList list = await ReadAsync(context, cancellationToken);
 
-        // Throw if the staging folder has no CA. Without this check, the installation of the member would create a new CA, which no other
-        // member trusts.
+        // Throw if the staging folder has no CA. Without this check, installing the member would create a new CA, and the other members
+        // would not trust the member's certificates.
         context.Staging.Ca.Read(context.Clock.GetUtcNow());
         EtcdMember[] expected = [.. context.Topology.Members.Where(m => m.Name != before.Name)];
         string[] differences =

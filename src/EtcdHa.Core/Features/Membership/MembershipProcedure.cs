@@ -147,8 +147,8 @@ internal abstract class MembershipProcedure<TState>(ClusterContext context) : Pr
         }
         catch (EtcdClusterException e)
         {
-            // The comparison of the members' data has failed. Report the error, but do not fail the membership change. The change itself is
-            // complete, and the members' data may already have differed before the change.
+            // The check that all members have the same data has failed. Report the error, but do not fail the membership change: that
+            // change is complete, and the data may have differed before it.
             Context.Events.Incomplete(e);
         }
     }

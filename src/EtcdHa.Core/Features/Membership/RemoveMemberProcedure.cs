@@ -20,8 +20,8 @@ internal sealed class RemoveMemberProcedure(ClusterContext context, EtcdMember m
     {
         ClusterMembership leaving = state.Leaving;
         string? keyWarning = !HasCaKey ? null
-            : $"The removed member {member} held the CA key, so the topology now has 'caKeyHost: none'. Back up the key file "
-                + $"{Context.Staging.CaKeyPath}. On the removed host, delete the copy of the key under "
+            : $"The removed member {member} held the CA key, so the topology now has 'caKeyHost: none'. Back up the staging folder's key "
+                + $"file, {Context.Staging.CaKeyPath}. On the removed host, delete the copy of the key in the directories that match "
                 + $"{state.Desired.CertificatesDirectory}*. To put the key on another member, set caKeyHost and run Install-EtcdCluster.";
         return new(
             $"Remove {member} from {Context.Topology} permanently: {SizeOf(state.Desired)}; API servers must "

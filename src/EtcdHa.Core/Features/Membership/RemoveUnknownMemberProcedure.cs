@@ -35,9 +35,9 @@ internal sealed class RemoveUnknownMemberProcedure(ClusterContext context, strin
         EtcdQuorumMember other = list.Cluster.Members.FirstOrDefault(m => m.Id == id)
             ?? throw new EtcdClusterException(EtcdError.MemberIdNotFound, id) { Subject = list.Cluster };
 
-        // Refuse to remove a member by its ID if the topology lists that member, even if the topology has an outdated address for the
-        // member. Duplicates are the exception: if two entries in etcd's member list match the same topology member, the second entry may
-        // be removed by its ID.
+        // Removal by member ID is meant for members that the topology does not list. Refuse it for a listed member, even if the topology
+        // has an outdated address for that member. If two entries in etcd's member list match the same topology member, allow removing the
+        // second entry.
         return other.Member is { } own && list.Cluster.Members.First(m => m.Member?.Name == own.Name) == other
             && (ClusterView.IsHealthy(other) || list.Find(own) == other)
             ? throw new EtcdClusterException(EtcdError.MemberIdInTopology, id, own) { Subject = own }

@@ -32,15 +32,17 @@ internal sealed record RepairMemberState(ClusterMembership Leaving, ClusterMembe
     public bool ChangesHost => Leaving.Member.Address != Joining.Member.Address;
 }
 
-/// <summary>Replaces a member: removes it from the cluster, and adds it again with data from the others.</summary>
+/// <summary>
+/// Repairs a member by removing it from the cluster and adding it again. The member then gets its data from the other members.
+/// </summary>
 internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember member) : MembershipProcedure<RepairMemberState>(context)
 {
     /// <summary>The IP address of the new host that the repaired member moves to; null if the member stays on its current host.</summary>
     public string? Address { get; init; }
 
     /// <summary>
-    /// The SSH target of the host that runs the member after the repair. If null, the member keeps its previous SSH settings. In that case,
-    /// if <see cref="Address"/> gives the member a new address, EtcdHa connects to that address.
+    /// The SSH target of the host that runs the member after the repair. If null, EtcdHa uses the member's previous SSH settings, and
+    /// connects to the new <see cref="Address"/> if one is set.
     /// </summary>
     public EtcdSshTarget? SshTarget { get; init; }
 
@@ -114,8 +116,9 @@ internal sealed class RepairMemberProcedure(ClusterContext context, EtcdMember m
         ClusterMembership joining = For(desired, repaired);
         bool isRecorded = await joining.IsRecordedAsync(FinishCommand(repaired), cancellationToken);
 
-        // A healthy member normally needs no repair. The exception is a member whose host still records an unfinished repair. That repair
-        // was interrupted after the member had been promoted to a voter, and its remaining steps must still run.
+        // Refuse to repair a healthy member, with two exceptions. One is a member whose data differs from the data of the other members.
+        // The other is a member whose earlier repair was interrupted after the member became a voter; the remaining steps of that repair
+        // must still run.
         bool isHealthy = old is { ServingState: EtcdServingState.Serving };
         bool hasOtherData = isHealthy && await HasDivergedDataAsync(cancellationToken);
         if (isHealthy && !hasOtherData && !(isRecorded && there == old))

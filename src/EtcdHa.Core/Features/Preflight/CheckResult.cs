@@ -13,9 +13,7 @@ internal sealed record CheckResult(EtcdHostCheckKind Check, EtcdCheckSeverity Se
     /// <summary>Whether installing etcd fixes the problem that this preflight check found.</summary>
     public bool IsFixedByInstall { get; init; }
 
-    /// <summary>
-    /// The ID of the error that the installation would fail with, because of the problem that this preflight check found.
-    /// </summary>
+    /// <summary>If this preflight check found a problem that would make the installation fail, the error ID of that failure.</summary>
     public string? ErrorId { get; init; }
 
     public static CheckResult Pass(EtcdHostCheckKind check, string finding, object? value = null)

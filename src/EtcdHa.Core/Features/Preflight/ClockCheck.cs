@@ -40,7 +40,7 @@ internal static class ClockCheck
         {
             yield return Warn(
                 EtcdHostCheckKind.Clock,
-                $"the host's clock is {DescribeSkew(sample.Offset)} the workstation's clock, which is used to date new certificates",
+                $"the host's clock is {DescribeSkew(sample.Offset)} the workstation's clock, which sets the start time of new certificates",
                 "Check the clocks of the host and the workstation, and correct the wrong one. "
                     + "A host rejects certificates that are not yet valid according to its clock.") with
             { Target = "workstation", Value = sample.Offset };

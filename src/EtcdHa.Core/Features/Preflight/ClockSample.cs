@@ -39,7 +39,8 @@ internal sealed record ClockSample(TimeSpan Offset, TimeSpan Uncertainty)
             return null;
         }
 
-        // If the host printed its time without a fraction of a second, add half a second to minimize the possible error.
+        // If the host printed its time in whole seconds, the missing fraction is unknown. Assume half a second, so that the error is at
+        // most half a second.
         bool hasFraction = parts is [_, { Length: 9 } digits] && digits.All(char.IsAsciiDigit);
         TimeSpan fraction = hasFraction
             ? TimeSpan.FromTicks(long.Parse(parts[1], CultureInfo.InvariantCulture) / 100)

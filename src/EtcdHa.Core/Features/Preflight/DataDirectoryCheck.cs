@@ -6,7 +6,10 @@ using static EtcdHa.Core.Features.Preflight.CheckResult;
 
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Checks who owns an existing data directory, because etcd starts with whatever member data it finds there.</summary>
+/// <summary>
+/// Checks which member and cluster the data in an existing etcd data directory belongs to. This matters because etcd uses any data that it
+/// finds in the directory when it starts.
+/// </summary>
 internal sealed class DataDirectoryCheck : IHostCheck
 {
     public HostQuery Query(PreflightSubject subject)
@@ -46,7 +49,7 @@ internal sealed class DataDirectoryCheck : IHostCheck
             EtcdDataOwner.None => Pass(Kind, $"{found.Path} {(found.Exists ? "has no member data" : "does not exist yet")}"),
             EtcdDataOwner.ThisMember when isBuilt => Pass(Kind, text),
             EtcdDataOwner.ThisMember when how == EtcdStaleData.Adopt || evaluation.IsListed || EtcdIds.AreUnique(subject.Topology)
-                => Inform(Kind, text + ". The host has no manifest yet; etcd will reuse this data"),
+                => Inform(Kind, text + ". The host has no manifest yet; when etcd starts, it will reuse this data"),
             _ when how == EtcdStaleData.MoveAside && !isBuilt => Inform(Kind, text + ". The data will be moved aside, as requested"),
             EtcdDataOwner.Unknown when isBuilt && how == EtcdStaleData.MoveAside => Warn(Kind, text, "Repair-EtcdMember moves it aside."),
             EtcdDataOwner.Unknown when isBuilt && found.WrittenAt is null => Warn(
@@ -55,7 +58,8 @@ internal sealed class DataDirectoryCheck : IHostCheck
             EtcdDataOwner.ThisMember => Warn(Kind, text + ". The host has no manifest, and etcd would reuse this data", move),
             EtcdDataOwner.ThisCluster => Warn(
                 Kind, text,
-                "If the member was added or moved after the cluster was created, its ID normally differs from the expected ID. " + move),
+                "A member that was added or moved after the cluster was created normally has a different member ID "
+                + "than the one calculated from the topology. " + move),
             _ => Error(Kind, text, move),
         };
     }

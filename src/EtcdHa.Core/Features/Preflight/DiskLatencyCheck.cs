@@ -23,9 +23,9 @@ internal static class DiskLatencyCheck
     /// does for its write-ahead log. It reads the duration of each write from dd's output, so that the time to start dd is not counted. On
     /// BusyBox, the script syncs with fsync instead of fdatasync.
     /// </summary>
-    /// <param name="isVerdictEnough">Whether the caller needs only a pass or fail result. If true, the script first runs a quicker test
-    /// that times batches of ten writes. If every batch takes less than 10 ms, the disk passes, because no single write can have exceeded
-    /// the 10 ms limit.</param>
+    /// <param name="isVerdictEnough">Whether the caller needs only a pass or fail result instead of the measured latency. If true, the
+    /// script first runs a quicker test that times the writes in batches of ten. The latency limit is 10 ms per write, so the disk passes
+    /// immediately if each whole batch takes less than 10 ms.</param>
     public static string Script(EtcdTopology topology, bool isVerdictEnough) => PreflightFunctions.Nearest + $$"""
         read -r id < /proc/sys/kernel/random/uuid
         probe=$(nearest {{PosixShell.Quote(topology.DataDirectory)}})/.etcdha.$id
@@ -63,7 +63,7 @@ internal static class DiskLatencyCheck
 
         double percentile = Within(0.99), ninety = Within(0.9);
         string finding = FormattableString.Invariant(
-            $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, 90 % within {ninety:0.0} ms");
+            $"99 % of {times.Length} small writes were synced to disk within {percentile:0.0} ms, and 90 % within {ninety:0.0} ms");
         CheckResult result = ninety > Heartbeat.TotalMilliseconds ? Error(Kind, finding, Remedy(percentile))
             : percentile > Slow.TotalMilliseconds ? Warn(Kind, finding, Remedy(percentile))
             : Pass(Kind, finding);

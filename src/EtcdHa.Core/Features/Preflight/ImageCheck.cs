@@ -15,7 +15,7 @@ internal static class ImageCheck
 {
     private const EtcdHostCheckKind Kind = EtcdHostCheckKind.Image;
 
-    // In the output of this check's shell script, the lines about the pod sandbox (pause) image start with this prefix.
+    // The prefix with which the image check's shell script marks its output lines about the pod sandbox (pause) image.
     private const string Sandbox = "sandbox-";
 
     /// <summary>

@@ -36,8 +36,8 @@ internal sealed class InotifyCheck : IHostCheck
             yield break;
         }
 
-        // Warn about low inotify limits only if the kubelet is not running, because a running kubelet already has the inotify resources
-        // that it needs. max_user_watches must allow two watches per cgroup: one for the kubelet and one for systemd.
+        // A running kubelet already has the inotify resources that it needs, so warn about low inotify limits only if the kubelet is not
+        // running. The kubelet and systemd each watch every cgroup, so max_user_watches must be at least twice the number of cgroups.
         bool isRunning = answer.State.Units[MemberSteps.KubeletUnit].IsRunning;
         yield return !isRunning && instances < used + KubeletInstances ? Warn(
                 Kind,
@@ -46,7 +46,7 @@ internal sealed class InotifyCheck : IHostCheck
                 Remedy)
             : !isRunning && watches < 2 * cgroups ? Warn(
                 Kind,
-                $"fs.inotify.max_user_watches is only {watches}, but the kubelet and systemd need {cgroups} watches each, one per cgroup",
+                $"fs.inotify.max_user_watches is only {watches}, but the kubelet and systemd each need {cgroups} watches (one per cgroup)",
                 Remedy)
             : Pass(Kind, $"{instances} instances and {watches} watches");
     }

@@ -18,7 +18,7 @@ internal sealed class KubeadmCheck : IHostCheck
     {
         const EtcdHostCheckKind Kind = EtcdHostCheckKind.Kubeadm;
         const string Remedy = "Omit -Generator Kubeadm, or install the kubeadm version that matches the topology. "
-            + "A different version may generate a different manifest or reject the configuration.";
+            + "A different kubeadm version may generate a different manifest or reject the kubeadm configuration.";
         bool isNeeded = subject.Options.Generator == EtcdManifestGenerator.Kubeadm;
         string? version = answer.Value("kubeadm");
         string desired = subject.Topology.KubernetesVersion;

@@ -70,9 +70,8 @@ internal sealed class PortCheck : IHostCheck
     private static IEnumerable<IGrouping<(string Use, int Port), MemberListener>> Desired(PreflightSubject subject)
         => MemberListener.Of(subject.Member, subject.Topology).GroupBy(l => (l.Use, l.Port));
 
-    // Returns the processes that listen on the host's ports, and marks the process that is this member's etcd. A process counts as this
-    // member's etcd if its command line has the member's name and data directory. A process that runs under an unrelated user account never
-    // counts.
+    // Returns the processes that listen on the host's ports, and marks the process that is this member's etcd. That process must have the
+    // member's name and data directory on its command line. It must also run as root or as the owner of the data directory.
     private static IEnumerable<Listener> Listeners(PreflightSubject subject, HostAnswer answer)
     {
         ILookup<string, string[]> etcds = answer.Rows("etcd", 3).ToLookup(f => f[0]);

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Features.Preflight;
 
-/// <summary>Orders and shortens the results of the preflight checks, so that an operator sees the problems first.</summary>
+/// <summary>Sorts and summarizes the results of the preflight checks, so that an operator sees the problems first.</summary>
 internal static class PreflightSummary
 {
     /// <summary>

@@ -54,8 +54,9 @@ internal static class ReachabilityCheck
                 ? Error(
                     Kind, $"{to.Name} did not respond within {PreflightFunctions.ConnectSeconds} s: packets are being dropped", open)
             : isRefused && to.IsListening == false
-                ? Inform(Kind, $"not tested: nothing listens on {to.Name}, and no temporary listener was started")
-            : isRefused ? Error(Kind, $"{to.Name} refused the connection although a process is listening: a firewall rejects it", open)
+                ? Inform(Kind, $"not tested: nothing listens on {to.Name}, and EtcdHa started no temporary listener for the test")
+            : isRefused
+                ? Error(Kind, $"{to.Name} refused the connection although a process is listening: a firewall rejects the connection", open)
             : Error(
                 Kind, $"{to.Name} cannot be reached: {Reason(output)}",
                 "The host has no route to the member or cannot resolve its name. On the host, run 'ip route get' and 'getent hosts'.");

@@ -109,8 +109,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }, cancellationToken);
         if (_tools.Values.Any(tool => !tool.CanBumpRevision))
         {
-            context.Events.Warning("The restore does not bump the etcd revision, so revision numbers may be reused. "
-                + "Clients of the old cluster may mistake new data for their cached data.");
+            context.Events.Warning("The restore does not bump the etcd revision, so new writes may reuse old revision numbers. "
+                + "Clients that cached data before the restore may not notice that their cache is outdated.");
         }
     }
 
@@ -219,9 +219,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
     {
         RestoreRevisions revisions = await RevisionsAsync(state, cancellationToken);
 
-        // Get the etcd revision of the restored snapshot. If the snapshot is not on the workstation, read the revision from the copy of the
-        // snapshot in a host's temporary restore folder. Choose a host that still has this folder, because an interrupted cleanup may have
-        // deleted the folder on some hosts.
+        // Get the etcd revision of the snapshot from which the cluster was restored. If the snapshot is not on the workstation, use the
+        // copy in the temporary restore folder on a host. An interrupted restore may already have deleted that folder on some hosts, so
+        // choose a host that still has it.
         DataPosition? position = state.Source.Content is { } content
             ? DataPosition.Of(content)
             : await HostDatabase.PositionAsync(
@@ -230,9 +230,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             state.Members, (_, session, token) => RestoreRecord.RemoveFolderAsync(session, restored, token), cancellationToken);
         long revision = (await context.Etcd.HashAsync(restored, state.Members[0], 0, cancellationToken)).LatestRevision;
 
-        // Take the restored cluster's first scheduled backup. The code above reads the etcd revision to detect whether clients have written
-        // to etcd since the restore. The backup must come after that read, because the backup script writes an etcd key, and this write
-        // would be mistaken for a client's write.
+        // Take the first scheduled backup of the restored cluster. This must happen after the etcd revision has been read above. That
+        // revision is used to detect whether clients have written to etcd since the restore. The backup script also writes an etcd key, so
+        // an earlier backup would be mistaken for a write by a client.
         if (restored.BackupSchedule is not null)
         {
             await new BackupSchedule(context.With(restored)).TakeFirstBackupAsync(state.Members, cancellationToken);
@@ -287,9 +287,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         static string List(IEnumerable<string> members) => string.Join(", ", members.Order(StringComparer.Ordinal));
     }
 
-    // Returns the ID of a restore. A later command uses the ID to recognize an interrupted restore and resume it. The ID includes the etcd
-    // image, because different images can produce different restored data: only some etcd versions can raise the etcd revision during a
-    // restore.
+    // Returns an ID that identifies a cluster restore. A later command uses the ID to recognize an interrupted restore and resume it. The
+    // ID includes the name of the etcd image, because different images can produce different data from the same snapshot. The data differs
+    // because only some etcd versions can raise the etcd revision during a restore.
     private static string IdOf(RestoreSource source, EtcdTopology desired)
         => $"{source.Id} for {desired.ClusterId} by {EtcdImage.For(desired)}";
 
@@ -315,9 +315,9 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
             return null;
         }
 
-        // Do not resume an interrupted restore if etcd has already run on some restored members while other members are not yet restored.
-        // The members restored later would have the same cluster ID as the members that have already run, but older data. Return null in
-        // that case, so that a new restore starts.
+        // An interrupted restore may have started etcd on some restored members while other members were not yet restored. Such a restore
+        // must not be resumed. The remaining members would get the same cluster ID as the members that already ran, but older data. Return
+        // null in that case, so that the restore starts again from the beginning.
         RestoreState resumed = state with { Desired = Bootstrapped(state.Desired, marks[0].Token) };
         bool hasRun = marks.Any(mark => mark.HasStarted) || resumed.Members.Any(m => resumed.IsRestored(m) && resumed.MarkOf(m) is null);
         return hasRun && resumed.Pending.Length > 0 ? null : resumed;
@@ -429,7 +429,8 @@ internal sealed class ClusterRestore(ClusterContext context, RestoreRequest requ
         }
 
         context.Events.Warning(
-            $"The snapshot contains the alarm {alarms}. Disarming the alarm, because the database size is below its quota.");
+            $"The snapshot contains the alarm {alarms}. "
+            + "Disarming the alarm, because the restored database is smaller than its quota.");
         foreach ((string id, EtcdAlarmKind alarm)
             in await context.Etcd.CallAsync(desired, armed.Member!, EtcdMaintenance.Alarms, cancellationToken))
         {

@@ -23,8 +23,9 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
     private string Begin => $"folder={PosixShell.Quote(RestoreRecord.Folder(Topology))} data={PosixShell.Quote(Topology.DataDirectory)}\n";
 
     /// <summary>
-    /// Creates the restore's working folder on the host, and writes a marker file that identifies this restore. Files that a different
-    /// restore left in the folder are deleted. An existing folder of that name that EtcdHa did not create is moved aside.
+    /// Creates the folder on the host in which a cluster restore builds the new etcd data. Also writes a marker file there that identifies
+    /// the current restore. If a different restore left files in the folder, those files are deleted. If the folder already exists but was
+    /// not created by EtcdHa, the existing folder is renamed first.
     /// </summary>
     public Task MarkAsync(string source, RestoreRevisions revisions, CancellationToken cancellationToken) => ChangeAsync(
         "begin the restore",
@@ -52,9 +53,9 @@ internal sealed class DataRestorer(HostSession session, MemberTarget target)
         ShortTime, cancellationToken);
 
     /// <summary>
-    /// Deletes the files that an interrupted restore left on the host, if that restore used a different snapshot than the current one
-    /// (<paramref name="file"/>). The snapshots can differ when a surviving member's database serves as the snapshot, because that database
-    /// may have changed since the interruption.
+    /// Deletes the files of an earlier, interrupted restore from the host if they came from a different snapshot than
+    /// <paramref name="file"/>. This can happen when the cluster is restored from a surviving member's database, because that database may
+    /// have changed since the interruption.
     /// </summary>
     public Task DeleteStaleFilesAsync(RemoteFile file, CancellationToken cancellationToken) => ChangeAsync(
         "delete stale files of an interrupted restore",

@@ -110,7 +110,9 @@ internal sealed class RecoveryOptions(ClusterContext context)
     private EtcdRecoveryOption FromMember(MemberData target) => Of(target, EtcdRecoveryMethod.RestoreFromMember) with
     {
         Description = $"Restore the cluster from the data of {target.Member.Name}.",
-        DataLoss = target.Position is null ? "possibly all data: the database cannot be read" : "writes that had not reached this member",
+        DataLoss = target.Position is null
+            ? "possibly all data, because the member's database cannot be read"
+            : "writes that had not reached this member",
         Command = Restore($"-FromMember {target.Member.Name}"),
     };
 
@@ -159,12 +161,15 @@ internal sealed class RecoveryOptions(ClusterContext context)
     {
         public DataPosition? Position { get; init; }
 
-        /// <summary>The error that prevented inspecting the member's etcd data although the member's host is reachable.</summary>
+        /// <summary>
+        /// The error that explains why the member's etcd data is unavailable although its host is reachable. For example, the data
+        /// directory is not mounted.
+        /// </summary>
         public EtcdHostException? Obstacle { get; init; }
 
         /// <summary>
-        /// Whether starting the member may be enough to recover it. True if the member has data but is not running, or if its host could
-        /// not be inspected.
+        /// Whether starting the member may be enough to recover it. True if the member has data but is not running. Also true if the
+        /// member's data could not be inspected.
         /// </summary>
         public bool CanStart => Data is null || (Data.Metadata is not null && Service == EtcdServingState.NotServing);
 

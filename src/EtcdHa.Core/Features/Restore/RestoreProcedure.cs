@@ -51,17 +51,17 @@ internal sealed class RestoreProcedure(ClusterContext context, RestoreRequest re
                 Pending = Change.On(empty, Stop),
                 Apply = token => Restore.StopAsync(state, empty, token),
             },
-            new Phase("stop-survivor", $"Stop all members, with member {state.Source.Survivor} last, and keep the last member's database")
+            new Phase("stop-survivor", $"Stop all members. Stop member {state.Source.Survivor} last, and keep its database for the restore")
             {
                 Pending = Change.On(open.Except(empty), Stop),
                 Apply = token => Restore.StopSurvivorAsync(state, token),
             }.When(stopsSurvivor),
-            new("build-data", "Copy the snapshot to the hosts, verify its checksum, and restore it beside the old data")
+            new("build-data", "Copy the snapshot to the hosts, verify its checksum, and restore it to a folder beside the old data")
             {
                 Pending = Change.On(open, $"write the snapshot and the restored data to the folder {folder}"),
                 Apply = token => Restore.BuildDataAsync(state, token),
             },
-            new("swap-data", "Verify again that there is no quorum, and replace the old data with the restored data")
+            new("swap-data", "Verify again that the old cluster has no quorum, and replace the old data with the restored data")
             {
                 Pending =
                 [

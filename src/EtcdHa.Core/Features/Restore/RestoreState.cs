@@ -27,9 +27,9 @@ internal sealed record RestoreState(EtcdTopology Desired, RestoreSource Source, 
     public EtcdMember[] Missing => [.. Desired.Members.Except(Members)];
 
     /// <summary>
-    /// The members whose data still has to be restored. A special rule applies if the data comes from a surviving member instead of a
-    /// snapshot. The surviving member's data can change until that member has itself been restored, so the copies on other members may be
-    /// outdated. Until then, this list contains all reachable members, even those that were already restored.
+    /// The members whose data still has to be restored. If the restore copies the data of a surviving member, that data can keep changing
+    /// until the surviving member itself is restored. Until then, the copies may be outdated, so this list also includes the members that
+    /// already have a copy.
     /// </summary>
     public EtcdMember[] Pending => Source.Survivor is { } survivor && Members.Contains(survivor) && !IsRestored(survivor)
         ? Members

@@ -34,9 +34,9 @@ internal static class ClusterStatus
         string[] pending = [.. quorum.Members.Where(m => m.IsLearner || m.Name == m.Id).Select(m => m.Name)];
         (long Size, long Quota)? fullest = Fullest(quorum.Topology, health);
         (ulong? newest, ulong? last) = (health.Max(h => h.RaftIndex), health.Min(h => h.RaftAppliedIndex ?? h.RaftIndex));
-        // The lag is the number of Raft entries that the slowest member has not applied yet. Report zero if the lag would be negative. A
-        // negative lag is possible while clients write, because etcd reads its applied index a moment later than its Raft index when it
-        // answers a status request.
+        // Compute the Raft lag: the number of Raft entries that the slowest member has not applied yet. Use zero if the result is negative.
+        // That can happen while clients write, because an etcd status response reads the Raft index first and the applied index a moment
+        // later.
         ulong? lag = last > newest ? 0 : newest - last;
         DateTimeOffset? end = health.Select(h => h.CertificateNotAfter).Append(certificateNotAfter).Min();
         string[] problems =
@@ -111,8 +111,8 @@ internal static class ClusterStatus
             : hasProblems ? EtcdClusterState.Degraded
             : EtcdClusterState.Ok;
 
-    // Checks whether the cluster has lost its quorum. The quorum does not count as lost if a member's health check times out but the member
-    // still reports a leader. In that case, the member's host or the workstation is merely slow.
+    // Checks whether the cluster has lost its quorum. If any voter still reports a leader, the quorum does not count as lost, even if all
+    // health checks timed out. Such timeouts only mean that the hosts or the workstation are slow.
     private static bool IsLost(EtcdQuorum quorum)
     {
         EtcdQuorumMember[] reached = Reached(quorum);
@@ -122,8 +122,8 @@ internal static class ClusterStatus
     private static EtcdQuorumMember[] Reached(EtcdQuorum quorum)
         => [.. quorum.Members.Where(m => !m.IsLearner && m.Health?.MemberId is not null)];
 
-    // Returns whether the list of etcd alarms in a member's health result is complete. If the member's disk stalls, its alarms cannot be
-    // read, so the list is empty even if alarms are active.
+    // Checks whether a member's health result reliably lists the active etcd alarms. An empty list from an unhealthy member is not
+    // reliable: if the member's disk stalls, the list is empty even if alarms are active.
     private static bool IsComplete(EtcdEndpointHealth? health)
         => health is { MemberId: not null, Healthy: true } or { Alarms.Count: > 0 };
 

@@ -87,8 +87,8 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<EtcdMember>> forcing = health.ForcingNewClusterAsync(topology, queryLimit.Token);
         Task<DateTimeOffset?> ending = health.EarliestCertificateExpiryAsync(topology, queryLimit.Token);
 
-        // The checks of the backup schedule and the control plane may use 80% of the timeout for the whole status query. If a host does not
-        // answer these checks in time, the cluster is reported as Degraded.
+        // Limit the checks of the backup schedule and the control plane to 80% of the status query's total timeout. If a host does not
+        // respond within that limit, the cluster is reported as Degraded.
         TimeSpan hostTime = time * 0.8;
         using var hostLimit = new CancellationTokenSource(hostTime);
         Task<EtcdBackupSchedule?> saving = topology.BackupSchedule is null
@@ -97,9 +97,9 @@ internal sealed class ClusterStatusReader(
         Task<IReadOnlyList<ControlPlaneCheck>> controlPlane =
             ControlPlaneCheck.RunAsync(topology, pooled, targets, hostTime, clock.GetUtcNow(), cancellationToken);
 
-        // Wait until the members have answered or timed out. Then allow 10% of the status query's timeout for two optional checks to
-        // finish: the check of certificate expiry and the check for --force-new-cluster. Keep this extra time short, because these checks
-        // hang if a host is down or a firewall drops traffic to the peer port.
+        // Wait until all members have responded or timed out. Two optional checks may still be running: one for expiring certificates and
+        // one for --force-new-cluster. Give these checks only another 10% of the status query's total timeout, because they hang if a host
+        // is down or a firewall drops traffic to the peer port.
         await Task.WhenAny(observing);
         queryLimit.CancelAfter(time * 0.1);
         await Task.WhenAll(observing, ending, saving, forcing, controlPlane);
@@ -110,7 +110,7 @@ internal sealed class ClusterStatusReader(
             quorum = ClusterStatus.Nothing(
                 topology,
                 $"another cluster answers at the members' addresses; its ID is {quorum.ClusterId} (see Test-EtcdClusterHealth); "
-                    + $"if that is the intended cluster, set 'clusterId: {quorum.ClusterId}' in the topology");
+                + $"if you intend to manage that cluster, set 'clusterId: {quorum.ClusterId}' in the topology");
         }
 
         return Evaluate(stagingPath, quorum, await ending, await saving, await controlPlane);

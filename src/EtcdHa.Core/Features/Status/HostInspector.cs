@@ -42,13 +42,12 @@ internal static class HostInspector
             Certificates(target, expected, answer));
     }
 
-    // Checks whether a file or folder should appear in the cluster report. The static pod folder and the kubelet's drop-in folder do not
-    // appear, because EtcdHa requires no particular owner or mode for them.
+    // Checks whether the cluster report should list a file or folder. The report omits the static pod folder and the kubelet's drop-in
+    // folder, because EtcdHa requires no particular owner or mode for these two folders.
     private static bool IsOfMember(StepChange change) => change.Step is FileStep or DirectoryStep { Enforce: true };
 
-    // Returns the rows of the cluster report that describe the kubelet's drop-in and configuration file. If the host has no supported
-    // kubelet version, these files cannot be checked. The method then returns a single row, which marks the kubelet's systemd unit as
-    // invalid.
+    // Returns the cluster report's rows for the kubelet's drop-in and configuration file. If the host has no supported kubelet version,
+    // returns a single row instead, which reports the kubelet's systemd unit as invalid.
     private static IEnumerable<ReportFile> KubeletFiles(EtcdMember member, HostQuery<KubeletDecision> kubelet, HostAnswer answer)
     {
         try

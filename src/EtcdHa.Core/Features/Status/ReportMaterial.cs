@@ -18,9 +18,12 @@ internal sealed record ReportMaterial(
     /// <summary>The plan of the changes that would make the hosts match the topology. Null if no plan could be created.</summary>
     public EtcdPlan? Pending { get; init; }
 
-    /// <summary>Why no plan could be created. Null if there is a plan.</summary>
+    /// <summary>The reason why the cluster report contains no plan of pending changes. Null if the report contains a plan.</summary>
     public string? PendingProblem { get; init; }
 
-    /// <summary>The result of running a plan, such as an installation, to include in the report; null for none.</summary>
+    /// <summary>
+    /// The result of an executed plan, such as an installation plan, that the cluster report includes. Null if the report includes no such
+    /// result.
+    /// </summary>
     public EtcdRun? Run { get; init; }
 }

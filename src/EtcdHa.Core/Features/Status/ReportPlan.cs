@@ -27,9 +27,8 @@ internal sealed class ReportStep(EtcdPlanStep step, EtcdPlanStepResult? result)
     public bool RestartsEtcd { get; } = step.RestartsEtcd;
     public ReportState? Before { get; } = step.Before is null ? null : new(step.Before);
 
-    // The state of a file or other resource after a plan step has changed it. If the step reported the hash of the file that it wrote, that
-    // hash replaces the hash that the plan predicted. The plan cannot predict the hash of a file that is generated while the plan runs,
-    // such as a private key.
+    // The state of a file or other resource after a plan step has changed it. If the step reported the hash of the written file, the report
+    // shows that hash instead of the hash in the plan. The plan has no hash for files that are generated later, such as private keys.
     public ReportState After { get; } = new(step.After with { Sha256 = result?.Sha256 ?? step.After.Sha256 });
     public string? Outcome { get; } = result?.Outcome.ToString();
     public string? Error { get; } = ReportText.NullIfEmpty(result?.Error);

@@ -3,7 +3,7 @@ using EtcdHa.Core.Spec.Topology;
 
 namespace EtcdHa.Core.Features.Status;
 
-/// <summary>Writes the status of clusters for monitoring systems. The cluster in the worst state comes first.</summary>
+/// <summary>Formats the status of one or more clusters for a monitoring system. The cluster in the worst state is listed first.</summary>
 internal static class StatusReport
 {
     /// <summary>
@@ -22,7 +22,7 @@ internal static class StatusReport
     }
 
     /// <summary>
-    /// Returns the client URL of the cluster's first member. The status report uses this URL to tell apart clusters that have the same
+    /// Returns the client URL of the cluster's first member. The status report uses this URL to distinguish clusters that have the same
     /// name.
     /// </summary>
     public static string Endpoint(EtcdClusterStatus cluster) => cluster.Topology.Members[0].ClientUrl(cluster.Topology);
@@ -32,8 +32,8 @@ internal static class StatusReport
         || cluster.Quorum.Members.Any(m => m is { ServingState: EtcdServingState.Serving, Health.Healthy: true }) ? cluster.Alarms : null;
 
     /// <summary>
-    /// Returns a list from a cluster's status, or null if the content of that list is unknown. The content is unknown if the list is empty
-    /// and no member answered the status request.
+    /// Returns <paramref name="list"/> unchanged, or null if the list is empty and no member answered the status request. The status report
+    /// can thus distinguish "none" from "unknown".
     /// </summary>
     public static IReadOnlyList<string>? IfKnown(EtcdClusterStatus cluster, IReadOnlyList<string> list)
         => cluster.Versions.Count > 0 || list.Count > 0 ? list : null;
@@ -83,7 +83,8 @@ internal static class StatusReport
         }),
     }).TrimEnd();
 
-    // Nagios reads everything after the first '|' as performance data, so the text must not contain that character.
+    // Formats the status of the clusters as the output of a Nagios plugin. The summary must not contain '|', because Nagios reads
+    // everything after the first '|' as performance data.
     private static IEnumerable<string> Nagios(EtcdClusterStatus[] clusters)
     {
         string verdict = ExitCode(clusters) switch { 0 => "OK", 1 => "WARNING", 2 => "CRITICAL", _ => "UNKNOWN" };
@@ -107,8 +108,8 @@ internal static class StatusReport
     private static string[] Figure(string label, double? value, string unit = "")
         => value is { } known ? [string.Create(CultureInfo.InvariantCulture, $"{label}={known:0.#}{unit}")] : [];
 
-    // Returns the notes from the clusters' status as lines of text. A note that applies to several clusters is printed only once, together
-    // with the number of those clusters.
+    // Returns one line of text for each distinct note in the status of the clusters. If the report covers several clusters, each line also
+    // shows how many clusters have that note.
     private static IEnumerable<string> Notes(EtcdClusterStatus[] clusters) => clusters.SelectMany(s => s.Notes).GroupBy(note => note)
         .Select(same => clusters.Length == 1 ? $"Note: {same.Key}" : $"Note for {same.Count()} of {clusters.Length} clusters: {same.Key}");
 

@@ -81,7 +81,8 @@ internal static class MemberRemover
     }
 
     // Returns the script that renames a member's kubelet files, certificates and data directory after etcd has stopped. The script ignores
-    // signals, because an interruption could leave the kubelet running with the settings of a drop-in that has already been removed.
+    // signals, so that it cannot be interrupted between removing the kubelet's systemd drop-in and restarting the kubelet. Such an
+    // interruption would leave the kubelet running with its old settings.
     private static string RemainingFilesScript(RemovalPaths paths, UnitState kubelet) => string.Create(CultureInfo.InvariantCulture, $$"""
         trap '' HUP INT PIPE TERM
         {{StatScript.Identity}}restart={{(kubelet.Arguments.Contains(paths.KubeletArgument) ? "1" : "")}}

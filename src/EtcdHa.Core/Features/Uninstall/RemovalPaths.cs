@@ -19,8 +19,8 @@ internal sealed class RemovalPaths(EtcdTopology topology, EtcdMember member, Kub
     public IReadOnlyList<string> Kubelet => [options.DropInPath, options.ConfigPath];
 
     /// <summary>
-    /// The kubelet's <c>--config</c> argument with the path of this member's KubeletConfiguration file. The argument is used to check
-    /// whether a running kubelet uses that file.
+    /// The command-line argument <c>--config=PATH</c>, where PATH is this member's KubeletConfiguration file. If a running kubelet has this
+    /// argument, it uses that file.
     /// </summary>
     public string KubeletArgument => "--config=" + options.ConfigPath;
 

@@ -14,20 +14,21 @@ namespace EtcdHa.Core.Features.Uninstall;
 internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnlyList<Failure> LeftOut)
 {
     /// <summary>
-    /// How the quorum is affected when the uninstall stops its members; null if none of the members to uninstall is running.
+    /// The quorum guard's evaluation of stopping the members that are being uninstalled. Null if none of those members is running.
     /// </summary>
     public EtcdQuorumDecision? Effect { get; init; }
 
     /// <summary>
-    /// Whether the uninstall must preserve the quorum. This is true if the uninstall stops running members while the rest of the cluster
-    /// stays in service.
+    /// Whether the cluster must keep its quorum while members are uninstalled. This is true if some running members will be stopped and the
+    /// rest of the cluster stays in service.
     /// </summary>
     public bool MustKeepQuorum { get; init; }
 
     public EtcdMember[] Running => [.. Hosts.Where(host => host.IsRunning).Select(host => host.Member)];
 
     /// <summary>
-    /// Describes how the quorum is affected when the uninstall stops its members. Empty if none of the members to uninstall is running.
+    /// A text that describes how stopping the members that are being uninstalled affects the quorum. Empty if none of those members is
+    /// running.
     /// </summary>
     public string EffectText => Effect is null ? "" : string.Create(
         CultureInfo.InvariantCulture,
@@ -36,7 +37,7 @@ internal sealed record UninstallState(IReadOnlyList<MemberState> Hosts, IReadOnl
             : Effect.Reason == EtcdQuorumReason.QuorumAlreadyLost ? "; quorum is already lost" : "");
 }
 
-/// <summary>Removes members from their hosts. Their files are renamed, not deleted.</summary>
+/// <summary>Uninstalls etcd members from their hosts. The members' files are renamed, not deleted.</summary>
 /// <param name="endsCluster">Whether the whole cluster is being removed.</param>
 internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<EtcdMember> members, bool endsCluster)
     : Procedure<UninstallState>(context)
@@ -64,7 +65,9 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
                 Apply = async token
                     => Topology = await new BackupSchedule(Context).AdoptAsync(Topology, present.Select(h => h.Member), token),
             }.When(Topology.BackupSchedule is null && present.Any(host => host.HasBackupTimer)),
-            Remove("remove-empty-members", "Remove the members without data first, so that they cannot bootstrap an empty cluster", empty),
+            Remove(
+                "remove-empty-members", "First remove the members that have no data, so that they cannot bootstrap an empty cluster",
+                empty),
             Remove("remove-members", "Remove the members", [.. present.Except(empty)]),
         ])
         {
@@ -86,7 +89,8 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
             members, async (member, token) => found[member] = await InspectAsync(member, token), cancellationToken);
         var state = new UninstallState([.. members.Where(found.ContainsKey).Select(member => found[member])], [.. leftOut]);
 
-        // Report each host that has no member installed as Unchanged. RemoveAsync writes that report, and changes nothing on such a host.
+        // Some hosts may have nothing to uninstall. Pass those hosts to RemoveAsync, which changes nothing on them and reports them as
+        // Unchanged.
         await RemoveAsync([.. state.Hosts.Where(host => !host.IsPresent)], "", cancellationToken);
         if (state.Running.Length == 0)
         {
@@ -98,8 +102,8 @@ internal sealed class UninstallProcedure(ClusterContext context, IReadOnlyList<E
         {
             Effect = QuorumRule.Decide(new Disruption(EtcdQuorumStep.Stop, state.Running), view, TimeSpan.Zero),
 
-            // The uninstall must preserve the quorum if any member will keep running. Members keep running if only some members are
-            // uninstalled, or if the cluster has members that the topology does not list.
+            // The cluster must keep its quorum if any member will still be running after the uninstall. That happens in two cases: only
+            // some of the topology's members are being uninstalled, or the cluster has members that the topology does not list.
             MustKeepQuorum = !endsCluster || view.Quorum.Members.Any(m => m.Member is null),
         };
     }

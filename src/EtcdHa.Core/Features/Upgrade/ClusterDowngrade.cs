@@ -51,8 +51,8 @@ internal static class ClusterDowngrade
                 throw refusal ?? new EtcdClusterException(EtcdError.DowngradeFailed, topology, why) { Subject = topology };
             }
 
-            // Turn on etcd's downgrade mode only if all members respond. EtcdHa cannot check which storage version the data of an
-            // unreachable member has.
+            // Turn on etcd's downgrade mode only if all members respond, because EtcdHa must be able to check the storage version of every
+            // member's data.
             if (!isDoubtful && !isTaken && endpoint is not null && (target is null || rows.All(r => r.HasQuorum == true)))
             {
                 try
@@ -71,8 +71,9 @@ internal static class ClusterDowngrade
         }
     }
 
-    // Checks whether a member has applied a request to enable or cancel an etcd downgrade. A null target version means a request to cancel.
-    // A member that already runs the target version counts as done, even though it reports no downgrade in progress.
+    // Checks whether a member has applied a request to turn etcd's downgrade mode on or off. "target" is the etcd version to downgrade to,
+    // or null to turn the mode off. Also returns true if the member already runs the target version, although such a member reports no
+    // downgrade.
     private static bool IsDone(EtcdEndpointHealth row, Version? target) => target is null
         ? row.DowngradeTarget is null
         : EtcdImage.MinorOf(row.Version) == target.Minor

@@ -24,7 +24,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static readonly TimeSpan HostTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PullTime = TimeSpan.FromMinutes(10);
 
-    // How long to wait for etcd to update its cluster version, counted from when all members run the new etcd version. The update is not
+    // How long to wait for etcd to update its cluster version. The wait starts once all members run the new etcd version. The update is not
     // immediate, because the etcd leader checks the members' versions only every 4 seconds.
     private static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(30);
 
@@ -50,8 +50,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     public bool DowngradesData => VersionOf(desired)?.Minor < view.DataMinor;
 
     /// <summary>
-    /// Checks whether etcd must convert its data to the format of an older etcd minor version before the topology <paramref name="hop"/> is
-    /// installed on the members.
+    /// Checks whether etcd must convert its data to the format of an older etcd minor version before one stage of a version change.
+    /// <paramref name="hop"/> is the topology that this stage installs on the members.
     /// </summary>
     public bool DowngradesDataBefore(EtcdTopology hop) => DowngradesData && hop == Last;
 
@@ -70,22 +70,22 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         && VersionOf(desired)?.Minor > EtcdUpgrade.LastWithV2Store;
 
     /// <summary>
-    /// The topology for the upgrade stage that first installs the desired etcd version. Once all members have completed this stage, the
-    /// upgrade can no longer be rolled back.
+    /// An upgrade runs in stages, and each stage installs one topology. This is the topology of the first stage that installs the desired
+    /// etcd version. Once all members have completed that stage, the upgrade can no longer be rolled back.
     /// </summary>
     public EtcdTopology Last => Hops.First(hop => hop.ImageTag == desired.ImageTag);
 
     /// <summary>
-    /// Whether an unfinished etcd downgrade must be canceled before this upgrade starts. For example, an unfinished downgrade to etcd 3.5
-    /// must be canceled before installing 3.6. The value is true whenever the desired etcd minor version is newer than the target of the
-    /// downgrade.
+    /// Whether an unfinished etcd downgrade must be canceled before this upgrade starts. This is true if the upgrade installs a newer etcd
+    /// minor version than the one that the downgrade targets. For example, an unfinished downgrade to etcd 3.5 must be canceled before etcd
+    /// 3.6 is installed.
     /// </summary>
     public bool CancelsDowngrade => VersionOf(desired)?.Minor > DowngradeMinor(view);
 
     /// <summary>
-    /// An unhealthy member that may just need more time to start after an interrupted upgrade; null if there is none. A member qualifies if
-    /// its kubelet is running and its manifest specifies an expected etcd version. Two versions are expected: the oldest version that is
-    /// running in the cluster, and the version that the upgrade installs next.
+    /// An unhealthy member that may only need more time to start after an interrupted upgrade; null if there is no such member. The
+    /// member's kubelet must be running. In addition, the member's manifest must specify either the oldest etcd version that is running in
+    /// the cluster, or the etcd version that the upgrade installs next.
     /// </summary>
     public EtcdMember? Starting => view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m)).Select(m => m.Member)
         .FirstOrDefault(m => m is not null && Installed(view, m) is { } current && (current == Next || current == _oldest)
@@ -148,8 +148,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     }
 
     /// <summary>
-    /// Pulls every etcd image that the upgrade needs, including the images of intermediate etcd versions. The images are pulled on every
-    /// host, even if the host's member will not be upgraded until a later command.
+    /// Pulls every etcd image that the upgrade needs, including the images of intermediate etcd versions. The images are pulled on all
+    /// hosts, even if the current command upgrades only some of the members.
     /// </summary>
     /// <exception cref="EtcdHostException"><c>ImageDigestMismatch</c>: the same tag has different digests on different hosts.</exception>
     public async Task PullAsync(ClusterContext context, CancellationToken cancellationToken)
@@ -165,7 +165,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             }
         }, cancellationToken);
 
-        // Compare digests per tool, because different container tools report different digests for the same image.
+        // Compare an image's digests only between hosts that use the same container tool, because different tools report different digests
+        // for the same image.
         foreach (IGrouping<(string Image, string Tool), EtcdHostImage> same in pulled.GroupBy(p => (p.Image, p.Tool)))
         {
             string[] digests = [.. same.Where(p => p.Digest is not null).GroupBy(p => p.Digest)
@@ -180,10 +181,10 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     /// <summary>Runs the pre-upgrade checks that need no further request to etcd or to the hosts.</summary>
     public IEnumerable<EtcdUpgradeCheck> Evaluate()
     {
-        // Find the unhealthy members whose manifest specifies an unexpected etcd version. Two versions are expected: the oldest version
-        // that is running in the cluster, and the version that this upgrade installs next. An interrupted upgrade can leave a manifest with
-        // some other version behind. Such members cause only a warning, because this upgrade replaces their manifests. Any other unhealthy
-        // member causes an error.
+        // Find the unhealthy members whose manifest specifies an unexpected etcd version, which an interrupted upgrade can leave behind.
+        // Only two versions are expected: the oldest version that is running in the cluster, and the version that this upgrade installs
+        // next. These members are reported as a warning instead of an error, because this upgrade replaces their manifests. Every other
+        // unhealthy member is reported as an error.
         string[] left =
         [
             .. view.Quorum.Members.Where(m => !ClusterView.IsHealthy(m) && m.Member is not null)
@@ -200,7 +201,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             : problems.Length == 0
                 ? Row(
                     EtcdUpgradeCheckKind.Health, string.Join("; ", left), EtcdCheckSeverity.Warning,
-                    $"The unhealthy member is updated to etcd {Next} first. When it is healthy, the other members are updated.")
+                    $"The unhealthy member is updated to etcd {Next} first. After that member is healthy, the other members are updated.")
             : Row(
                 EtcdUpgradeCheckKind.Health, string.Join("; ", problems), EtcdCheckSeverity.Error,
                 "Repair the cluster first. Run Get-EtcdCluster and Test-EtcdClusterHealth for details.");
@@ -219,7 +220,7 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         yield return RollbackRemedy(version) is { } remedy
             ? Row(
                 EtcdUpgradeCheckKind.UpgradePath,
-                $"all members run etcd {_oldest} or newer, and etcd {version} cannot start with their data",
+                $"all members run etcd {_oldest} or newer, and the requested etcd {version} cannot start with the members' data",
                 EtcdCheckSeverity.Error, remedy)
             : Row(
                 EtcdUpgradeCheckKind.UpgradePath, Description, Hops.Count > 1 ? EtcdCheckSeverity.Information : EtcdCheckSeverity.Passed);
@@ -234,8 +235,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
                 version.Minor == _oldest.Minor
                     ? $"you can roll back at any time with Update-EtcdCluster -EtcdVersion {_oldest}, "
                         + $"because every etcd {version.ToString(2)} can read the data"
-                    : "Update-EtcdCluster -Undo can roll back the upgrade while any member runs the old etcd version (see -HoldLast); "
-                        + "after that, a rollback needs "
+                    : "Update-EtcdCluster -Undo can roll back the upgrade while at least one member still runs the old etcd version "
+                        + "(see -HoldLast); once all members are upgraded, a rollback needs "
                         + (version.Minor >= EtcdUpgrade.FirstWithDowngrade ? "Update-EtcdCluster -Downgrade" : "a snapshot restore"),
                 EtcdCheckSeverity.Information);
         }
@@ -332,7 +333,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
         {
             rows.Add(await QueryAsync(EtcdUpgradeCheckKind.Authentication, VersionChange.IsAuthenticationOn, isOn => isOn
                 ? Row(
-                    EtcdUpgradeCheckKind.Authentication, "authentication is enabled, which a mix of etcd 3.4 and 3.5 does not support",
+                    EtcdUpgradeCheckKind.Authentication,
+                    "authentication is enabled, but a cluster that mixes etcd 3.4 and 3.5 does not support authentication",
                     EtcdCheckSeverity.Error,
                     "Run 'etcdctl auth disable' first. When all members run the new version, run 'etcdctl auth enable'.")
                 : Row(EtcdUpgradeCheckKind.Authentication, "authentication is disabled")));
@@ -343,8 +345,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
             string target = VersionOf(desired)!.ToString(2);
             rows.Add(await QueryAsync(EtcdUpgradeCheckKind.UpgradePath, VersionChange.ValidateDowngrade(target), _ => Row(
                 EtcdUpgradeCheckKind.Rollback,
-                $"Update-EtcdCluster -Undo can roll back this downgrade until the last member runs etcd {target} (see -HoldLast); "
-                    + "after that, only a new upgrade can restore the newer version",
+                $"Update-EtcdCluster -Undo can roll back this downgrade while at least one member does not run etcd {target} yet "
+                + "(see -HoldLast); once all members are downgraded, only a new upgrade can restore the newer version",
                 EtcdCheckSeverity.Information)));
         }
 
@@ -389,8 +391,8 @@ internal sealed class ClusterUpgrade(ClusterView view, EtcdTopology desired, str
     private static IEnumerable<EtcdNameValue> Arguments(EtcdTopology topology)
         => topology.ExtraArgs.Concat(topology.Members.SelectMany(m => m.ExtraArgs));
 
-    // Returns the etcd images that the upgrade needs and that a member's host has not pulled yet. For an unreachable host, returns a list
-    // with a single empty string as a marker.
+    // Returns the etcd images that the upgrade needs but that are missing on a member's host. If the host is unreachable, returns a list
+    // that contains only an empty string.
     private async Task<string[]> MissingImagesAsync(ClusterHosts hosts, EtcdMember member, CancellationToken cancellationToken)
     {
         if (await hosts.TryQueryAsync(member, KubeletFacts.Query, HostTime, cancellationToken) is not { } facts)

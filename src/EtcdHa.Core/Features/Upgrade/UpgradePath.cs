@@ -38,10 +38,11 @@ internal static partial class UpgradePath
             return [desired];
         }
 
-        // Build the list of upgrade stages. The topology's Kubernetes version determines the format of the etcd manifest, and is normally
-        // changed in the last stage. However, an intermediate etcd version may already need the new manifest format. In that case, an extra
-        // stage changes the Kubernetes version and restarts the members before the intermediate etcd version is installed. The extra stage
-        // is omitted if a member already runs the intermediate etcd version, as in a resumed upgrade or a rollback.
+        // Build the list of upgrade stages. The Kubernetes version in the topology determines the format of the etcd manifest. Normally,
+        // the last stage changes the Kubernetes version. However, the upgrade may pass through an intermediate etcd version that already
+        // needs the new manifest format. In that case, add an extra stage before that etcd version is installed. The extra stage changes
+        // the Kubernetes version and restarts the members. Omit the extra stage if a member already runs the intermediate etcd version,
+        // which can happen in a resumed upgrade or a rollback.
         List<EtcdTopology> links = [];
         EtcdTopology at = now;
         foreach (Version next in EtcdUpgrade.Path(running.Min()!, version))
@@ -68,7 +69,7 @@ internal static partial class UpgradePath
     private static EtcdTopology WithKubernetesVersion(EtcdTopology at, EtcdTopology desired)
         => WithTag(at with { KubernetesVersion = desired.KubernetesVersion }, EtcdImage.TagOf(at));
 
-    /// <summary>Returns the topology with the given image tag, which is used exactly as written.</summary>
+    /// <summary>Returns a copy of the topology that uses the given etcd image tag. The tag is used exactly as written.</summary>
     public static EtcdTopology WithTag(EtcdTopology topology, string tag)
     {
         KubernetesRelease release = KubernetesReleases.Find(KubernetesVersion.Parse(topology.KubernetesVersion), tag);

@@ -106,8 +106,9 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
 
         Require(await upgrade.CheckAsync(Context.Hosts, Context.Etcd, cancellationToken));
 
-        // -HoldLast leaves one member on its old etcd version. Prefer the leader as that member, because not restarting the leader saves a
-        // leadership transfer. After the operator has confirmed the plan, keep the chosen member even if another member becomes leader.
+        // Choose the member that -HoldLast leaves on its old etcd version. Prefer the leader, because this avoids a leadership transfer.
+        // Once a member has been chosen, keep that choice even if the leader changes, because the operator confirms a plan that names this
+        // member.
         IReadOnlyList<EtcdMember> old = request.HoldLast ? ClusterUpgrade.MembersOnOtherVersion(view, upgrade.Last) : [];
         _held = old.Contains(_held) ? _held : old.MaxBy(m => view.Find(m)!.IsLeader);
         var state = new UpgradeState(upgrade, view, _held, null);
@@ -134,8 +135,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
         ClusterUpgrade upgrade = state.Upgrade;
         Version version = ClusterUpgrade.VersionOf(hop)!;
 
-        // Name this upgrade step after the etcd version that it installs. If an earlier step already installs that etcd version, this step
-        // only updates the manifest for another Kubernetes version. In that case, name the step after the Kubernetes version.
+        // Name this upgrade step after the etcd version that it installs. If an earlier step already installs the same etcd version, use
+        // the Kubernetes version as the name instead, because this step then only adapts the manifest to that Kubernetes version.
         string name = upgrade.Hops.First(h => ClusterUpgrade.VersionOf(h) == version) == hop ? $"{version}" : hop.KubernetesVersion;
         EtcdPlan? known = hop == upgrade.Hops[0] ? state.FirstPlan : null;
         EtcdMember[] restarted =
@@ -154,7 +155,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
                 Pending =
                 [
                     .. Change.OnWorkstation("update the topology"),
-                    .. Change.On(state.MembersOf(hop), $"write {MemberSteps.KubeadmConfigPath} and the backup timer, unless up to date"),
+                    .. Change.On(
+                        state.MembersOf(hop), $"write {MemberSteps.KubeadmConfigPath} and the backup timer, unless they are up to date"),
                     .. Change.On(restarted, $"write {MemberSteps.ManifestPath} with {EtcdImage.For(hop)}, and restart etcd"),
                 ],
                 Apply = token => UpgradeToAsync(state, hop, token),
@@ -217,8 +219,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             && !s.Target.EndsWith("/kubeadmcfg.yaml", StringComparison.Ordinal)));
         if (others.Length > 0)
         {
-            const string Remedy = "Add the settings that the cluster was built with, such as caKeyHost or kubelet, to the topology. Or "
-                + "run Install-EtcdCluster first, which shows the other changes and asks for confirmation.";
+            const string Remedy = "If the topology lacks settings that the cluster was built with, such as caKeyHost or kubelet, add them. "
+                + "If the hosts should be changed, run Install-EtcdCluster first. It shows the changes and asks for confirmation.";
             string finding = $"besides the etcd version, the topology requires other changes on the hosts: {others}";
             throw new EtcdClusterException(EtcdError.UpgradeRefused, plan!.Topology, finding, Remedy) { Subject = plan };
         }
@@ -290,8 +292,8 @@ internal sealed class UpgradeProcedure(ClusterContext context, UpgradeRequest re
             throw new EtcdClusterException(EtcdError.UpgradePaused, Context.Topology, versions) { Subject = hop };
         }
 
-        // Clear the "downgrade in progress" marker in the staging folder, because the version change is complete. Keep the marker in two
-        // cases: if this command downgrades etcd's data format, or if -HoldLast has left one member on a different etcd version.
+        // The etcd version change has finished, so clear the "downgrade in progress" marker in the staging folder. However, keep the marker
+        // if this command has downgraded etcd's data format, or if -HoldLast has left one member on a different etcd version.
         Context.Staging.IsDowngrading &= upgrade.DowngradesData || isHeld;
     }
 

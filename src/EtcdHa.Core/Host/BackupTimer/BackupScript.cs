@@ -20,8 +20,8 @@ internal static class BackupScript
     public const string StatusPath = "/var/lib/etcdha/backup.status";
 
     /// <summary>
-    /// The argument that makes the backup script only test for leadership. The script then changes nothing, and exits with 0 only on the
-    /// etcd leader's host.
+    /// A command-line argument of the backup script. With this argument, the script takes no backup and only checks whether the member on
+    /// its host is the etcd leader. The script exits with 0 only if that member is the leader.
     /// </summary>
     public const string LeaderTest = "--is-leader";
 

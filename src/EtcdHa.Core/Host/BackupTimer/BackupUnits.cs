@@ -39,8 +39,10 @@ internal static class BackupUnits
 
         """;
 
-    /// <summary>The shell command that runs the backup service and waits for it to finish. The backup's result must be read from the backup
-    /// status file on the host.</summary>
+    /// <summary>
+    /// The shell command that runs the systemd backup service and waits for it to finish. The command succeeds even if the backup fails, so
+    /// the caller must read the result from the backup status file on the host.
+    /// </summary>
     public const string Run = $"systemctl start -- {Service} || :\n";
 
     /// <summary>

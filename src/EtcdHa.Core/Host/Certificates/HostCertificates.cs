@@ -48,7 +48,10 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         Path = "",
     };
 
-    /// <summary>Inspects a member's certificates at the paths in its etcd flags, or else at kubeadm's default paths.</summary>
+    /// <summary>
+    /// Inspects a member's certificates on the member's host. The certificate paths are taken from the member's etcd flags. If the flags
+    /// provide no paths, kubeadm's default paths are used.
+    /// </summary>
     public async Task<ObservedCertificates> OfMemberAsync(HostSession session, CancellationToken cancellationToken)
     {
         (EtcdTopology topology, EtcdMember member) = (place.Topology, place.Member!);
@@ -72,7 +75,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
     }
 
     /// <summary>
-    /// Inspects an API server's etcd certificates at the paths in its manifest, or else in the control plane's certificates directory.
+    /// Inspects the certificates that an API server uses to connect to etcd. The certificate paths are taken from the API server's
+    /// manifest. If the manifest provides no paths, the control plane's certificates directory is used.
     /// </summary>
     public async Task<IReadOnlyList<EtcdCertificateStatus>> OfApiServerAsync(HostSession session, CancellationToken cancellationToken)
         => (await ObserveAsync(
@@ -164,8 +168,8 @@ internal sealed class HostCertificates(CertificateReview review, EtcdCertificate
         };
     }
 
-    // Checks whether a path is a regular file whose mode has any of the permission bits in "others". Returns false for a symbolic link,
-    // because a link's own mode does not control access.
+    // Checks whether a file's mode has any of the permission bits that are set in the parameter "others". Returns false if the path is not
+    // a regular file. In particular, the mode of a symbolic link is ignored, because it does not control access.
     private static bool IsAccessibleToOthers(PathState path, int others) => path.Kind == PathKind.File && (path.Mode & others) != 0;
 
     // Checks that the SANs of a peer certificate include each source IP address from which the member connects to the other members. etcd

@@ -40,7 +40,7 @@ internal sealed record PlacedCertificate(string Pem, DateTimeOffset WrittenAt)
     public bool Overlaps(PlacedCertificate other) => Fingerprints.Intersect(other.Fingerprints).Any();
 
     /// <summary>
-    /// Checks whether this certificate from a host is valid, and is newer than the corresponding certificate in the staging folder.
+    /// Checks whether this certificate, which was read from a host, is valid and newer than its counterpart in the staging folder.
     /// </summary>
     /// <param name="staged">The staging folder's certificate.</param>
     /// <param name="ca">The host's CA file.</param>

@@ -35,9 +35,9 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         """.ReplaceLineEndings("\n");
 
     /// <summary>
-    /// The etcd member list that is stored in this data directory's database. Each line holds the start of one member's JSON record, cut
-    /// off after the peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c>. Reading the list is slow, because the whole database must be
-    /// scanned. The list is therefore read only if the host has no etcd manifest.
+    /// The etcd member list from the database in this data directory, one member per line. Each line is the member's JSON record, truncated
+    /// after the peer URLs: <c>{"id":1,"peerURLs":["https://…"]</c>. The list is read only if the host has no etcd manifest, because
+    /// reading it requires a slow scan of the whole database.
     /// </summary>
     public string Listed { get; init; } = "";
 
@@ -59,7 +59,9 @@ internal sealed record DataDirectoryState(string Path, bool Exists, bool HasMemb
         Function + "data_directory " + PosixShell.Join(topology.DataDirectory, MemberSteps.WalDirectory(topology, member)),
         answer => Read(answer, topology));
 
-    /// <summary>Returns a query for the size of the member's database in bytes; null if there is no database.</summary>
+    /// <summary>
+    /// Returns a host query that reads the size of etcd's database file, in bytes. The query's result is null if the file does not exist.
+    /// </summary>
     public static HostQuery<long?> SizeQuery(EtcdTopology topology)
     {
         string database = PosixShell.Quote(UnixPath.Join(topology.DataDirectory, "member/snap/db"));

@@ -11,9 +11,9 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
 {
     /// <summary>
-    /// Whether EtcdHa identified the owner of a host's etcd data from the member list that is stored in the data. Normally, EtcdHa
-    /// identifies the owner by computing member IDs from the topology. That computation does not work for a member that was added, repaired
-    /// or moved after the cluster was bootstrapped.
+    /// Whether EtcdHa used the member list stored in a host's etcd data to determine which member that data belongs to. Normally, EtcdHa
+    /// instead compares the data's member ID with IDs computed from the topology. Computed IDs are wrong for a member that was added,
+    /// repaired or moved after the cluster was bootstrapped.
     /// </summary>
     public bool IsListed { get; init; }
 
@@ -47,9 +47,9 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             : ids.MemberId == EtcdIds.MemberId(topology, member)
                 ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data{SharedIds(topology)}")
             : found.IsListedAt(member.PeerUrl(topology))
-                ? new(EtcdDataOwner.ThisMember, $"{holds}: {member.Name}'s own data, according to the member list stored with the data")
+                ? new(EtcdDataOwner.ThisMember, $"{holds}: this is {member.Name}'s own data, according to the member list stored with it")
                     { IsListed = true }
-            : new(EtcdDataOwner.ThisCluster, $"{holds}: the cluster matches the topology, but {WhichMember(topology, member, ids)}");
+            : new(EtcdDataOwner.ThisCluster, $"{holds}: the cluster ID matches the topology, but {WhichMember(topology, member, ids)}");
     }
 
     private static string Written(DataDirectoryState found) => found.WrittenAt is { } at
@@ -61,9 +61,9 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
             ? " (the data is from a cluster that had the same members but used etcd's default initial-cluster-token)"
             : "";
 
-    // Returns a warning that the etcd data on a host could be from an older cluster. Two clusters get the same member IDs and cluster ID if
-    // they have the same addresses and the same initial-cluster-token. The kubeadm HA etcd guide sets no token, so such duplicate IDs are
-    // possible. Returns an empty string if the topology's token makes the IDs unique.
+    // Returns a warning that the etcd data on a host could be from an older cluster that had the same IDs. Two clusters get the same member
+    // IDs and cluster ID if they have the same addresses and the same initial-cluster-token. This can happen because the kubeadm HA etcd
+    // guide sets no token. If the topology has a unique token, returns an empty string.
     private static string SharedIds(EtcdTopology topology) => EtcdIds.AreUnique(topology)
         ? ""
         : "; the data could also be from an older cluster on the same addresses, because the initial-cluster-token is not unique";
@@ -72,5 +72,5 @@ internal sealed record DataOwnership(EtcdDataOwner Owner, string Text)
         => topology.Members.FirstOrDefault(m => EtcdIds.MemberId(topology, m) == ids.MemberId) is { } other
             ? $"the data belongs to member {other.Name}, not to member {member.Name}"
             : $"the member ID in the data is not the original ID of {member.Name} ({EtcdIds.Hex(EtcdIds.MemberId(topology, member))}). "
-                    + "The member that wrote the data joined after the cluster was created, or had a different peer URL";
+                + "The data was written by a member that either joined after the cluster was created or had a different peer URL";
 }

@@ -12,8 +12,8 @@ internal sealed record MissingMount(string MountPoint, string Source)
 {
     /// <summary>
     /// The source code of the shell function <c>missing_mounts DATA WAL</c>. DATA is etcd's data directory, and WAL is its write-ahead log
-    /// directory. The function prints each file system that should hold one of these directories but is not mounted. A file system with the
-    /// noauto mount option is printed only if etcd's write-ahead log is missing.
+    /// directory. The function prints each unmounted file system that should hold one of these directories. If a file system has the noauto
+    /// mount option, the function prints it only if etcd's write-ahead log is missing.
     /// </summary>
     public static string Function => ShellScript.Load("missing-mounts.sh");
 

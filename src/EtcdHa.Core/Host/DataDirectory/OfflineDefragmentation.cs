@@ -10,7 +10,10 @@ namespace EtcdHa.Core.Host.DataDirectory;
 /// </summary>
 internal static class OfflineDefragmentation
 {
-    /// <summary>The script's exit code if neither etcdutl nor etcdctl from the etcd image can defragment on the host.</summary>
+    /// <summary>
+    /// The exit code of the offline defragmentation script if it finds no usable tool. The script tries both etcdutl and etcdctl from the
+    /// etcd image.
+    /// </summary>
     public const int NoTool = 76;
 
     /// <summary>The timeout of an offline defragmentation. It allows for etcd's recommended maximum database size of 8 GiB.</summary>
@@ -18,7 +21,8 @@ internal static class OfflineDefragmentation
 
     /// <summary>
     /// Returns a script that copies etcdutl or etcdctl out of the running etcd container, so that the tool can be used after etcd stops.
-    /// The script keeps the copy open as a file descriptor and deletes its file name, so no file is left on the host.
+    /// The script opens the copied file and then deletes it. The tool stays usable through the open file descriptor, and no file is left on
+    /// the host.
     /// </summary>
     /// <param name="processId">The process ID of the running etcd.</param>
     public static string Prepare(int processId) => string.Create(CultureInfo.InvariantCulture, $$"""

@@ -6,9 +6,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.DataDirectory;
 
 /// <summary>
-/// Decides what to do if a member is about to start and its data directory already contains data. Left alone, etcd would silently start
-/// from that data and ignore the manifest's --initial-cluster flags. This class identifies the owner of the data by the member ID and
-/// cluster ID in the write-ahead log. These IDs identify the owner reliably only if the cluster has a unique initial-cluster-token.
+/// Decides what to do if a member is about to start and its data directory already contains data. Without this check, etcd would silently
+/// use that data and ignore the manifest's --initial-cluster flags. To find out which member the data belongs to, this class reads the
+/// member ID and cluster ID from the write-ahead log. The result is reliable only if the cluster has a unique initial-cluster-token.
 /// </summary>
 internal static class StaleData
 {

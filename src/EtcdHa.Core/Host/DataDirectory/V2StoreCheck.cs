@@ -11,8 +11,8 @@ namespace EtcdHa.Core.Host.DataDirectory;
 internal static class V2StoreCheck
 {
     /// <summary>
-    /// The exit code with which the script that runs <c>etcdutl check v2store</c> reports that the member's data contains etcd v2 keys.
-    /// Before the script exits with this code, it puts the member's old manifest back.
+    /// The exit code which means that <c>etcdutl check v2store</c> found etcd v2 keys in the member's data. The script that runs this check
+    /// restores the member's old manifest before it exits with this code.
     /// </summary>
     public const int HasContent = 75;
 

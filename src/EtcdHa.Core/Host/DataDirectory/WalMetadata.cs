@@ -77,8 +77,8 @@ internal readonly record struct WalMetadata(ulong MemberId, ulong ClusterId)
         return ~crc;
     }
 
-    // Parses a protobuf message from etcd's write-ahead log. The message type is Record or Metadata. Both types have two numeric fields,
-    // and Record has a third field that holds bytes. A message with any additional field is treated as invalid.
+    // Parses a protobuf message of the type walpb.Record or etcdserverpb.Metadata from etcd's write-ahead log. Both message types have two
+    // numeric fields. walpb.Record also has a third field, which holds bytes. A message with any other field is treated as invalid.
     private static (ulong? First, ulong? Second, byte[] Data)? ReadMessage(ReadOnlySpan<byte> bytes)
     {
         using var input = new CodedInputStream(bytes.ToArray());

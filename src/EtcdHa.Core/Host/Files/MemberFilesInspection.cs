@@ -13,9 +13,9 @@ namespace EtcdHa.Core.Host.Files;
 internal sealed class MemberFilesInspection(
     Dictionary<string, string> certificates, Dictionary<string, string> publicKeys, IReadOnlyList<string> found)
 {
-    // Two shell functions. "certificate" prints the content of a certificate file. "public_key" derives the public key from a private key
-    // file and prints it. "public_key" prints "unreadable" if openssl cannot read the key file, and an empty value if openssl is not
-    // installed.
+    // Defines two shell functions. "certificate" prints the content of a certificate file. "public_key" prints the public key that belongs
+    // to a private key file. If openssl cannot read the private key file, "public_key" prints the word "unreadable". If openssl is not
+    // installed, it prints an empty value.
     internal const string Functions = """
         certificate() { if [ -f "$1" ]; then printf 'crt|%s\n' "$(base64 -w0 < "$1")"; else echo 'crt|'; fi; }
         public_key() {
@@ -42,8 +42,8 @@ internal sealed class MemberFilesInspection(
     /// Returns a query that inspects a host's certificates directory. The query also lists the files in ~/pki, because operators who follow
     /// the kubeadm HA etcd guide may have left private keys there. Symbolic links in ~/pki are not followed.
     /// </summary>
-    /// <param name="known">The private keys from the staging folder. If a key file on the host has the same checksum as one of these keys,
-    /// the host does not need to run openssl to derive the public key.</param>
+    /// <param name="known">The private keys in the staging folder. For a key file on the host that is identical to one of these keys, the
+    /// public key is already known, so the query does not run openssl.</param>
     public static HostQuery<MemberFilesInspection> Query(
         string root, IReadOnlyList<string> names, IReadOnlyDictionary<string, StagedKey> known)
     {
@@ -89,7 +89,10 @@ internal sealed class MemberFilesInspection(
     /// <summary>Checks whether the host's openssl failed to read a key, because the file is damaged, encrypted or not a key.</summary>
     public bool IsUnreadable(string name) => publicKeys.GetValueOrDefault(name) == Unreadable;
 
-    /// <summary>Returns the public key of a key file; null if the host has no openssl, or the file is unreadable or missing.</summary>
+    /// <summary>
+    /// Returns the public key that the host derived from a private key file. Returns null if the host has no openssl, or the file is
+    /// unreadable or missing.
+    /// </summary>
     public CertificateKey? PublicKey(string name) => publicKeys.TryGetValue(name, out string? answer) && answer != Unreadable
         ? CertificateKey.FromPublicKeyInfo(Convert.FromBase64String(answer))
         : null;

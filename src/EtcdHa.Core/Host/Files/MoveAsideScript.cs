@@ -5,9 +5,9 @@ using EtcdHa.Core.Transport.Shell;
 namespace EtcdHa.Core.Host.Files;
 
 /// <summary>
-/// Shell functions that rename files instead of deleting them. Further functions check whether etcd still uses a data directory. A renamed
-/// file stays on the same file system, and its new name contains a UTC timestamp. After each rename, the functions sync the change to disk
-/// and print <c>moved|OLD PATH|NEW PATH</c>.
+/// Shell functions that rename files instead of deleting them, and that check whether etcd still uses a data directory. A renamed file
+/// stays on the same file system, and its new name contains a UTC timestamp. Each rename is synced to disk and reported as
+/// <c>moved|OLD PATH|NEW PATH</c>.
 /// </summary>
 internal static class MoveAsideScript
 {
@@ -33,8 +33,8 @@ internal static class MoveAsideScript
         """;
 
     /// <summary>
-    /// The shell command that renames a leftover etcd.yaml.stopped file by appending a timestamp. The old file must make room, because
-    /// EtcdHa stops etcd by moving the current manifest to etcd.yaml.stopped. A script that uses this command must first include
+    /// The shell command that renames a leftover etcd.yaml.stopped file by appending a timestamp. EtcdHa stops etcd by renaming the current
+    /// manifest to etcd.yaml.stopped, so that file name must be free. A script that uses this command must first include
     /// <see cref="Functions"/>.
     /// </summary>
     public static string ArchiveStoppedManifest { get; }
@@ -44,9 +44,9 @@ internal static class MoveAsideScript
     /// The shell functions for moving etcd's data to another folder, and for checking whether processes are still running.
     /// </summary>
     /// <remarks>
-    /// <para><c>data_aside DIRECTORY LOG</c> moves the "member" folder out of etcd's data directory, into a new sibling directory. If the
-    /// data directory is a mount point or a link, the "member" folder is instead renamed within the data directory. The data directory
-    /// itself is never moved.</para>
+    /// <para><c>data_aside DIRECTORY LOG</c> moves the "member" folder out of etcd's data directory (DIRECTORY), into a new sibling
+    /// directory. If the data directory is a mount point or a link, the "member" folder is instead renamed within the data directory. The
+    /// data directory itself is never moved. The write-ahead log directory (LOG) is renamed if it is outside the "member" folder.</para>
     /// <para>A data directory counts as in use if a process holds the file lock (flock) on its database. It also counts as in use if a
     /// process named etcd has the directory on its command line. That second check ignores processes that run as a different user than the
     /// script.</para>

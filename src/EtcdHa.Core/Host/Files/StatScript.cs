@@ -52,8 +52,8 @@ internal static class StatScript
 
         """;
 
-    // The character that separates a process's command-line arguments in the output of UnitFunction. /proc separates the arguments with
-    // NUL, and UnitFunction replaces each NUL with this character.
+    // The shell function in UnitFunction prints the command-line arguments of a process, separated by this character. /proc separates the
+    // arguments with NUL, and the shell function replaces each NUL with this character.
     private const char ArgumentSeparator = '\x1f';
 
     // The shell function that inspects files and directories on a host. The function starts only three processes for any number of paths,

@@ -21,8 +21,8 @@ internal static class KubeletCustomSettings
     public static string QueryScript(KubeletOptions options) => $"set -- {PosixShell.Join(Paths(options))}\n{Script}";
 
     /// <summary>
-    /// Returns the planned changes, with backups added where they are needed. A change gets a backup of the old file if it would overwrite
-    /// the operator's custom settings in a kubelet file. This method does not change the host.
+    /// Takes the planned changes to the kubelet's files, and returns them with backups added. A file is backed up if a change would
+    /// overwrite custom settings that the operator made in that file. This method does not change the host.
     /// </summary>
     /// <param name="warnings">Receives warnings that list the custom settings that will no longer apply.</param>
     public static IReadOnlyList<StepChange> Keep(
@@ -43,9 +43,9 @@ internal static class KubeletCustomSettings
                 return change;
             }
 
-            // Warn if the kubelet will stop reading its old configuration file, because the settings in that file will then no longer
-            // apply. This happens if the old systemd drop-in uses the configuration file path from the kubeadm HA etcd guide, and EtcdHa's
-            // new drop-in uses a different path.
+            // Warn if the kubelet will stop reading its old configuration file, because the settings in that file will no longer apply.
+            // This happens when EtcdHa replaces a systemd drop-in that points to the configuration file from the kubeadm HA etcd guide. The
+            // warning is needed only if the new drop-in points to a different file.
             string guidePath = KubeletOptions.GuideConfigPath;
             if (change.Path == options.DropInPath && guidePath != options.ConfigPath && old.Contains(guidePath, StringComparison.Ordinal))
             {
@@ -66,7 +66,7 @@ internal static class KubeletCustomSettings
             string lost = string.Join(", ", KubeletFiles.DroppedSettings(text, options, settings));
             if (lost.Length > 0)
             {
-                warnings.Add($"The file {path} sets {lost}, which the kubelet will no longer use; {where}. "
+                warnings.Add($"The file {path} sets {lost}. The kubelet will no longer use these settings; {where}. "
                     + "To keep a KubeletConfiguration field, add it to kubelet.settings in the topology.");
             }
 

@@ -11,7 +11,7 @@ internal sealed record KubeletFacts(string? Version, IReadOnlyList<ObservedRunti
     /// <summary>The path of the kubelet binary; null if the kubelet is not installed.</summary>
     public string? Program { get; init; }
 
-    /// <summary>The host name, which the kubelet converts to lower case for the node name; null if unknown.</summary>
+    /// <summary>The host name; null if unknown. The kubelet uses this name, in lower case, as its node name.</summary>
     public string? HostName { get; init; }
 
     /// <summary>The cgroup version, <c>v1</c> or <c>v2</c>; null if unknown.</summary>

@@ -14,9 +14,8 @@ internal sealed record KubeletDecision(KubeletSettings Settings, string? Version
 /// <summary>Configures a host's kubelet to run static pods without a control plane.</summary>
 internal static class KubeletInstaller
 {
-    // Placeholder kubelet settings for inspecting a host whose kubelet version is not known yet. Different kubelet versions are configured
-    // with different files. These settings select the configuration that has the most files, so that the inspection reads the files for
-    // every kubelet version.
+    // Placeholder kubelet settings that are used to inspect a host before its kubelet version is known. The set of configuration files
+    // depends on the kubelet version. These settings select the largest set, so that the inspection covers the files of every version.
     private static readonly KubeletSettings EveryFile = new(EtcdKubeletGeneration.ConfigFile);
 
     /// <summary>
@@ -87,8 +86,8 @@ internal static class KubeletInstaller
     }
 
     /// <summary>Returns a query that inspects a host's kubelet and determines which changes the kubelet's configuration needs.</summary>
-    /// <exception cref="EtcdHostException">The kubelet is unusable, or does not support <paramref name="options"/>. The query throws this
-    /// exception later, when it parses the host's response.</exception>
+    /// <exception cref="EtcdHostException">The kubelet is unusable, or does not support <paramref name="options"/>. This exception is
+    /// thrown when the returned query parses the host's response, not when the query is created.</exception>
     public static HostQuery<KubeletDecision> Query(MemberTarget target, KubeletOptions options)
     {
         return new(KubeletCustomSettings.QueryScript(options), Decide)

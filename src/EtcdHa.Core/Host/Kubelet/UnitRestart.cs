@@ -12,12 +12,14 @@ namespace EtcdHa.Core.Host.Kubelet;
 /// need no extra program on the host.</para>
 /// <para>The kubelet can still fail after opening the port. The scripts therefore wait up to 0.75 s more, until the kubelet logs the start
 /// of its plugin manager. After that log line, no startup step can make the kubelet exit (see <c>initializeRuntimeDependentModules</c> in
-/// <c>pkg/kubelet/kubelet.go</c>). This extra wait is skipped if EtcdHa checks etcd afterwards, and that check would reveal a failed
-/// kubelet anyway.</para>
+/// <c>pkg/kubelet/kubelet.go</c>). The scripts skip this extra wait if a later check of etcd would reveal a failed kubelet anyway.</para>
 /// </summary>
 internal static class UnitRestart
 {
-    /// <summary>The exit code of the wait script if the kubelet did not start. The script then prints the kubelet's systemd log.</summary>
+    /// <summary>
+    /// The exit code of the script that waits for the kubelet, if the kubelet does not start. The script then also prints the kubelet's
+    /// systemd log.
+    /// </summary>
     public const int NotRunning = 70;
 
     private const string Listening = """
@@ -25,9 +27,9 @@ internal static class UnitRestart
 
         """;
 
-    // The script that restarts the kubelet. Its output tells the wait script what to wait for: only the kubelet's healthz port, or also a
-    // startup message in the kubelet's log. If the port was already open before the restart, the log message is always required, because
-    // the open port may belong to another program.
+    // The script that restarts the kubelet. It prints the condition that a second script must then wait for: either "port" (the kubelet's
+    // healthz port is open) or "start" (the kubelet has also logged its startup message). If the port was already open before the restart,
+    // the condition is always "start", because another program may be listening on that port.
     private const string Restart = """
         since=$(date +%s) wait_for=port
         [ "$later" = 1 ] && ! listening || wait_for=start

@@ -59,8 +59,8 @@ internal sealed class HostLock(Func<RemoteShell> shell, HostRun run) : IAsyncDis
             }
             catch (EtcdLockException)
             {
-                // An earlier command looked interrupted, but it still holds the host's lock, so it is in fact still running. Skip the
-                // cleanup, because that command will remove its own temporary files.
+                // An earlier command appeared to have been interrupted. However, it still holds the host's lock, so it is still running. Do
+                // not delete that command's temporary files, because it will delete them itself.
             }
         }
     }

@@ -88,15 +88,14 @@ internal static class HostLockScript
 
     /// <summary>
     /// Adds locking and journaling to a script that changes the host. The returned script holds the host's lock while it runs, and records
-    /// Adds locking and journaling to a script that changes the host. The returned script holds the host's lock while it runs, and records
     /// its start and end in the host's journal.
     /// </summary>
     /// <param name="isHeld">Whether the current EtcdHa command acquired the host's lock earlier. If true, the script fails if the command
     /// no longer holds the lock.</param>
-    /// <param name="seen">The value that the host's change counter had when the current command inspected the host. The script compares
-    /// this value with the current counter, to detect changes by other commands. Pass null to skip the comparison.</param>
-    /// <param name="stages">The directories in which the script creates temporary files. A power failure could leave those files
-    /// behind.</param>
+    /// <param name="seen">The value of the host's change counter when the current command inspected the host. The counter increases
+    /// whenever EtcdHa changes the host, so a different value reveals a change by another command. Pass null to skip this check.</param>
+    /// <param name="stages">The directories in which the script creates temporary files. The journal records these directories, so that a
+    /// later command can delete files that a power failure left behind.</param>
     public static string Wrap(HostRun run, bool isHeld, string? seen, string step, IEnumerable<string> stages, string text)
     {
         IEnumerable<string> staged = stages.Select(stage => $"printf 'stage|%s\\n' {Quote(stage)}; ");
@@ -145,8 +144,8 @@ internal static class HostLockScript
         """;
 
     /// <summary>
-    /// The script that forcibly removes the host's lock and prints who held it. The command that holds the lock may still be changing the
-    /// host. In that case, the script waits up to ten seconds for the change to end, and fails if the change is still running.
+    /// The script that forcibly removes the host's lock and prints which EtcdHa command held the lock. If that command is still changing
+    /// the host, the script waits up to ten seconds for the change to finish. If the change does not finish in that time, the script fails.
     /// </summary>
     public static string Break => Functions + """
         [ -e "$lock" ] || exit 0

@@ -51,11 +51,12 @@ internal static class RunText
             ? $"in the step '{step.Action}'{(run.HostName is null ? $" on {step.HostName}" : "")} that started at {Time(step.StartedAt)}"
             : "between two steps";
         return $"{run.HostName ?? run.StagingPath}: an earlier EtcdHa command {how}, {where}. That command was run by {Describe(run)}. "
-            + "The current command removes the leftover temporary files and continues the work.";
+            + "The current command removes the earlier command's temporary files and continues the work.";
     }
 
     /// <summary>
-    /// Describes one execution of a cmdlet for use in a message: who ran it, its process ID, the command, and when it started.
+    /// Returns a text for messages that identifies one execution of a cmdlet. The text contains the user, the process ID, the command and
+    /// the start time.
     /// </summary>
     public static string Describe(EtcdRunJournal run)
         => $"{run.Owner} (process {run.ProcessId}, {run.Command}, since {Time(run.StartedAt)})";

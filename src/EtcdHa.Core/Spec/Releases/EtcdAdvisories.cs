@@ -6,7 +6,7 @@ namespace EtcdHa.Core.Spec.Releases;
 /// </summary>
 internal static class EtcdAdvisories
 {
-    private const string Compaction = "can revert to older revisions if the etcd process exits during a compaction. ";
+    private const string Compaction = "can revert keys to older revisions if the etcd process exits during a compaction. ";
     private const string Defragmentation = "can corrupt its data if it is defragmented while receiving a snapshot from the leader. ";
 
     private static readonly (Version From, Version Before, string Text)[] All =
@@ -30,9 +30,9 @@ internal static class EtcdAdvisories
         (new(3, 6, 0), new(3, 6, 5), Defragmentation + "Use 3.6.5 or newer (etcd-io/etcd#20653)."),
     ];
 
-    // The etcd versions that have no time limit for TLS handshakes and are therefore open to a denial-of-service attack. These versions are
-    // kept separate from the list of known etcd defects (All). They include kubeadm's default etcd versions, so adding them to that list
-    // would cause a warning for every new topology.
+    // The etcd versions that have no time limit for TLS handshakes and are therefore open to a denial-of-service attack. kubeadm's default
+    // etcd versions are affected too. To avoid a warning for every new topology, this vulnerability is not in the main list of etcd
+    // defects.
     private static readonly (Version From, Version Before)[] WithoutHandshakeLimit =
         [(new(3, 5, 0), new(3, 5, 33)), (new(3, 6, 0), new(3, 6, 14)), (new(3, 7, 0), new(3, 7, 1))];
 
@@ -49,10 +49,15 @@ internal static class EtcdAdvisories
     public static IEnumerable<string> Of(EtcdTopology topology)
         => EtcdImage.VersionOf(EtcdImage.TagOf(topology)) is { } etcd ? Of(etcd) : [];
 
-    /// <summary>The oldest patch release without known problems for each etcd minor version, sorted from newest to oldest.</summary>
+    /// <summary>
+    /// The recommended etcd versions, newest first. For each etcd minor version, the list contains the first patch release that has no
+    /// known defects.
+    /// </summary>
     public static IEnumerable<Version> Recommended => WithoutHandshakeLimit.Select(a => a.Before).OrderDescending();
 
-    /// <summary>Returns all advisories for an etcd version that a cluster runs or is being upgraded to.</summary>
+    /// <summary>
+    /// Returns warnings about all known defects of an etcd version, including a denial-of-service vulnerability in TLS handshakes.
+    /// </summary>
     public static IEnumerable<string> AllOf(Version etcd) => Of(etcd).Concat(
         WithoutHandshakeLimit.Where(a => etcd >= a.From && etcd < a.Before).Select(a => $"etcd {etcd} allows a denial of service: anyone "
             + $"who can reach its ports can keep TLS handshakes open indefinitely. Use {a.Before} or newer (GHSA-6vch-q96h-7gc3)."));

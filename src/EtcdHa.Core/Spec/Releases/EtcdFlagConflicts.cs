@@ -2,8 +2,8 @@ namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
 /// Finds etcd flags that are set twice: under their old <c>experimental-</c> name and under their new name. etcd 3.6 accepts either name,
-/// but exits if it gets both (etcd v3.6.8 server/embed/config.go: experimentalFlagMigrationMap, SetFeatureGatesFromExperimentalFlags). Both
-/// names are set when an extra argument from an older cluster uses the old name, and kubeadm adds the new name by default.
+/// but exits if it gets both. Such a conflict can arise when the user's extra arguments still use the old name, because kubeadm adds the
+/// new name by default. See experimentalFlagMigrationMap and SetFeatureGatesFromExperimentalFlags in server/embed/config.go of etcd v3.6.8.
 /// </summary>
 internal static class EtcdFlagConflicts
 {

@@ -1,10 +1,10 @@
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Renames a topology's extra etcd arguments to the flag names that the topology's etcd version expects. etcd 3.6 replaced each
-/// <c>experimental-</c> flag with either a feature gate or a flag without that prefix. etcd 3.7 no longer accepts the old names. An
-/// argument is renamed in only two cases: the etcd version rejects the old name, or the etcd manifest would otherwise contain both the old
-/// name and the new name.
+/// Converts a topology's extra etcd arguments to the flag names that the topology's etcd version expects. etcd 3.6 replaced each
+/// <c>experimental-</c> flag with a feature gate, or with a flag without that prefix. etcd 3.7 no longer accepts the old names. This class
+/// renames an argument if the etcd version rejects the old name. It also renames an argument if the etcd manifest would contain both the
+/// old name and the new name. All other arguments keep their names.
 /// </summary>
 internal static class EtcdFlagNaming
 {
@@ -19,10 +19,9 @@ internal static class EtcdFlagNaming
             return topology;
         }
 
-        // Rename can convert an experimental etcd flag into a --feature-gates argument. The new argument would override an inherited
-        // --feature-gates argument, and the inherited gates would be lost. (A member inherits arguments from the topology, and the topology
-        // inherits kubeadm's default arguments.) Therefore, pass the inherited arguments to Rename, so that Rename can copy their gates
-        // into the new argument.
+        // A member inherits etcd arguments from the topology, and the topology inherits kubeadm's default arguments. Pass these inherited
+        // arguments to the Rename method, because it may convert an experimental flag into a new --feature-gates argument. That new
+        // argument overrides any inherited --feature-gates argument, so the method must copy the inherited feature gates into it.
         EtcdNameValue[] beside = [.. VersionGate.DefaultArguments(topology)];
         EtcdNameValue[] all = Rename(topology.ExtraArgs, etcd, beside);
         beside = [.. all, .. beside.Where(b => all.All(a => a.Name != b.Name))];

@@ -60,8 +60,8 @@ internal sealed record EtcdManifestShape
     public bool NamesProbePort { get; init; }
 
     /// <summary>
-    /// Returns those of kubeadm's default etcd flags that were renamed in etcd 3.6, with their values. The flags have their new names if
-    /// <paramref name="usesCurrentFlagNames"/> is true, and their old names if it is false.
+    /// Returns the default etcd flags of kubeadm whose names changed in etcd 3.6, with their values. If
+    /// <paramref name="usesCurrentFlagNames"/> is true, the flags have the names of etcd 3.6. If it is false, they have the older names.
     /// </summary>
     public IEnumerable<EtcdNameValue> RenamedArguments(bool usesCurrentFlagNames)
     {

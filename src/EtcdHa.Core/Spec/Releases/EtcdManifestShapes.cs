@@ -11,20 +11,33 @@ internal static class EtcdManifestShapes
     public static EtcdManifestShape V1_13 { get; } = new();
     public static EtcdManifestShape V1_14 { get; } = V1_13 with { Annotation = EtcdManifestAnnotation.None };
 
-    /// <summary>The manifest of kubeadm 1.16, which adds the metrics listener (#81385).</summary>
+    /// <summary>
+    /// The etcd manifest format of kubeadm 1.16. This format adds the --listen-metrics-urls flag (Kubernetes pull request #81385).
+    /// </summary>
     public static EtcdManifestShape V1_16 { get; } = V1_14 with { ListensForMetrics = true };
 
-    /// <summary>The manifest of kubeadm 1.18, which adds IPv6 loopback (#85745) and the advertise-client-urls annotation.</summary>
+    /// <summary>
+    /// The etcd manifest format of kubeadm 1.18. This format adds the advertise-client-urls annotation. It also uses ::1 as the loopback
+    /// address of IPv6 members (Kubernetes pull request #85745).
+    /// </summary>
     public static EtcdManifestShape V1_18 { get; } =
         V1_16 with { Annotation = EtcdManifestAnnotation.AdvertiseClientUrls, UsesIPv6Loopback = true };
 
-    /// <summary>The manifest of kubeadm 1.19, which changes the priority class (#90063) and adds the startup probe.</summary>
+    /// <summary>
+    /// The etcd manifest format of kubeadm 1.19. This format adds the startup probe. It also changes the pod's priority class to
+    /// system-node-critical (Kubernetes pull request #90063).
+    /// </summary>
     public static EtcdManifestShape V1_19 { get; } = V1_18 with { StartupPath = "/health", PriorityClass = "system-node-critical" };
 
-    /// <summary>The manifest of kubeadm 1.20, which adds resource requests (#94479).</summary>
+    /// <summary>
+    /// The etcd manifest format of kubeadm 1.20. This format adds the container's resource requests (Kubernetes pull request #94479).
+    /// </summary>
     public static EtcdManifestShape V1_20 { get; } = V1_19 with { RequestsResources = true, RequestsEphemeralStorage = true };
 
-    /// <summary>The manifest of kubeadm 1.20.8 (#102704) and 1.21.2 (#102705), which removes the ephemeral storage request.</summary>
+    /// <summary>
+    /// The etcd manifest format of kubeadm 1.20.8 and 1.21.2. This format no longer requests ephemeral storage (Kubernetes pull requests
+    /// #102704 and #102705).
+    /// </summary>
     public static EtcdManifestShape V1_20_8 { get; } = V1_20 with { RequestsEphemeralStorage = false };
 
     /// <summary>
@@ -34,12 +47,14 @@ internal static class EtcdManifestShapes
     public static EtcdManifestShape V1_22 { get; } = V1_20_8 with { SetsSeccompProfile = true };
 
     /// <summary>
-    /// The manifest of kubeadm 1.22.10 (#109076), 1.23.7 (#109075) and 1.24 (#109074), which adds the initial corruption check.
+    /// The etcd manifest format of kubeadm 1.22.10, 1.23.7 and 1.24. This format makes etcd check for data corruption at startup
+    /// (Kubernetes pull requests #109076, #109075 and #109074).
     /// </summary>
     public static EtcdManifestShape V1_22_10 { get; } = V1_22 with { ChecksCorruption = true };
 
     /// <summary>
-    /// The manifest of kubeadm 1.25, which changes the probe paths and adds watch progress notifications (#110072, #110744, #111383).
+    /// The etcd manifest format of kubeadm 1.25. This format changes the URL paths of the probes, and configures etcd's watch progress
+    /// notifications (Kubernetes pull requests #110072, #110744 and #111383).
     /// </summary>
     public static EtcdManifestShape V1_25 { get; } = V1_22_10 with
     {
@@ -49,12 +64,14 @@ internal static class EtcdManifestShapes
     };
 
     /// <summary>
-    /// The manifest of kubeadm 1.25.12 (#119118), 1.26.7 (#119117) and 1.27 (#114338), which adds the numeric pod priority.
+    /// The etcd manifest format of kubeadm 1.25.12, 1.26.7 and 1.27. This format adds the pod's numeric priority field (Kubernetes pull
+    /// requests #119118, #119117 and #114338).
     /// </summary>
     public static EtcdManifestShape V1_25_12 { get; } = V1_25 with { WritesPriority = true };
 
     /// <summary>
-    /// The manifest of kubeadm 1.31, which switches the probes to /livez and /readyz, and adds a readiness probe (#124465).
+    /// The etcd manifest format of kubeadm 1.31. This format adds a readiness probe, and makes the probes use /livez and /readyz
+    /// (Kubernetes pull request #124465).
     /// </summary>
     public static EtcdManifestShape V1_31 { get; } =
         V1_25_12 with { LivenessPath = "/livez", ReadinessPath = "/readyz", StartupPath = "/readyz" };
@@ -65,7 +82,10 @@ internal static class EtcdManifestShapes
     /// </summary>
     public static EtcdManifestShape V1_32_12 { get; } = V1_31 with { SortsExtraArgs = false };
 
-    /// <summary>The manifest of kubeadm 1.34, which names the probe port and omits creationTimestamp (#132776, #132838).</summary>
+    /// <summary>
+    /// The etcd manifest format of kubeadm 1.34. In this format, the probes refer to their port by name, and creationTimestamp is omitted
+    /// (Kubernetes pull requests #132776 and #132838).
+    /// </summary>
     public static EtcdManifestShape V1_34 { get; } = V1_31 with { NamesProbePort = true };
 
     /// <summary>

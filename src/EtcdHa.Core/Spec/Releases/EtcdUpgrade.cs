@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// The supported version changes for a running etcd cluster. A cluster moves one minor version at a time. Some upgrades require a minimum
-/// patch release on every member, as listed in etcd's upgrade guides.
+/// The rules for upgrading and downgrading a running etcd cluster. The etcd version can change by only one minor version at a time. Before
+/// some upgrades, every member must run at least the patch release that etcd's upgrade guide names.
 /// </summary>
 internal static class EtcdUpgrade
 {

@@ -1,6 +1,8 @@
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>kubeadm's preflight check ExternalEtcdVersion, which refuses an external etcd that is too old.</summary>
+/// <summary>
+/// Predicts the result of kubeadm's preflight check ExternalEtcdVersion. That check fails if the version of the external etcd is too old.
+/// </summary>
 internal static class ExternalEtcdMinimum
 {
     /// <summary>
@@ -21,8 +23,8 @@ internal static class ExternalEtcdMinimum
         // Recommend the newest patch release of the etcd minor version that kubeadm requires. Do not recommend kubeadm's exact minimum
         // version, because that release may have no container image and has more known defects.
         Version advised = KubernetesReleases.NewestEtcd(minimum.Minor)!;
-        return $"kubeadm {kubeadm} requires an external etcd of version {minimum} or newer, and the topology has etcd {etcd}: kubeadm init "
+        return $"kubeadm {kubeadm} requires an external etcd of version {minimum} or newer, but the topology has etcd {etcd}. kubeadm init "
             + $"will fail its preflight check ExternalEtcdVersion. To upgrade a running cluster, run Update-EtcdCluster -EtcdVersion "
-            + $"{advised}. For a new cluster, give New-EtcdTopology a newer -ImageTag.";
+            + $"{advised}. For a new cluster, run New-EtcdTopology with a newer -ImageTag.";
     }
 }

@@ -1,6 +1,9 @@
 namespace EtcdHa.Core.Spec.Releases;
 
-/// <summary>kubeadm's names of the key algorithms (<c>ClusterConfiguration.encryptionAlgorithm</c>).</summary>
+/// <summary>
+/// Converts between key algorithms and the names that kubeadm uses for them in <c>ClusterConfiguration.encryptionAlgorithm</c>, such as
+/// <c>RSA-2048</c>.
+/// </summary>
 internal static class KeyAlgorithmNames
 {
     private static readonly (EtcdKeyAlgorithm Algorithm, string Name)[] Names =

@@ -47,7 +47,10 @@ internal static class KubeadmApiVersions
         }
     }
 
-    /// <summary>Returns the API version to write to a topology file, or null if the topology uses the default API version.</summary>
+    /// <summary>
+    /// Returns the kubeadm API version to write to a topology file. Returns null if the topology uses the default kubeadm API version of
+    /// its Kubernetes version.
+    /// </summary>
     internal static string? NonDefault(EtcdTopology topology)
     {
         KubernetesRelease? release = KubernetesVersion.TryParse(topology.KubernetesVersion, out KubernetesVersion version)

@@ -8,7 +8,8 @@ internal sealed record KubernetesRelease
     public required int Minor { get; init; }
 
     /// <summary>
-    /// The newest Kubernetes patch release whose etcd image is known. Later patch releases are assumed to use the same image.
+    /// The newest patch release of this Kubernetes minor version for which EtcdHa knows kubeadm's etcd image. EtcdHa assumes that later
+    /// patch releases use the same image.
     /// </summary>
     public required int CheckedPatch { get; init; }
 
@@ -31,8 +32,9 @@ internal sealed record KubernetesRelease
     public required ImmutableArray<(int FromPatch, string Tag)> PreviousMinorEtcdTags { get; init; }
 
     /// <summary>
-    /// The oldest version of an external etcd that kubeadm accepts (kubeadm: constants.MinExternalEtcdVersion). This minimum can change
-    /// between kubeadm patch releases. Each entry contains a kubeadm patch number and the minimum etcd version from that patch release on.
+    /// The oldest version of an external etcd that kubeadm accepts (see constants.MinExternalEtcdVersion in kubeadm's source). This minimum
+    /// can change between kubeadm patch releases. Each minimum version is therefore listed with the first kubeadm patch release that
+    /// requires it.
     /// </summary>
     public required ImmutableArray<(int FromPatch, Version Etcd)> MinimumExternalEtcd { get; init; }
 
@@ -50,12 +52,14 @@ internal sealed record KubernetesRelease
     /// </summary>
     public required ImmutableArray<(int FromPatch, string Tag)> CoreDnsTags { get; init; }
 
-    /// <summary>The API versions that this kubeadm supports, oldest first.</summary>
+    /// <summary>
+    /// The kubeadm configuration API versions, such as v1beta4, that this kubeadm release supports. The oldest version is first.
+    /// </summary>
     public required ImmutableArray<string> ApiVersions { get; init; }
 
     /// <summary>
-    /// Which names this kubeadm version writes for two etcd flags that etcd 3.6 renamed: the flag for the initial corruption check, and the
-    /// flag for the watch progress interval.
+    /// Specifies whether this kubeadm version writes the old or the new names of two flags that were renamed in etcd 3.6. The two flags
+    /// control the initial corruption check and the watch progress interval.
     /// </summary>
     public required EtcdFlagNames FlagNames { get; init; }
 

@@ -3,10 +3,10 @@ using EtcdHa.Core.Spec.Yaml;
 namespace EtcdHa.Core.Spec.Releases;
 
 /// <summary>
-/// Rejects a topology whose etcd image cannot run with the manifest that kubeadm writes for the topology's Kubernetes version. With such a
-/// combination, etcd would exit on an unknown flag, or the kubelet would kill etcd because the probes fail; kubeadm does not warn about
-/// either problem. The compatibility data is in <see cref="KubernetesReleases"/> (flags, probes and API versions by release),
-/// <see cref="EtcdFlags"/>, <see cref="Probes"/> and <see cref="EtcdAdvisories"/>.
+/// Checks that a topology's etcd image can run with the manifest that kubeadm writes for the topology's Kubernetes version. An incompatible
+/// etcd would exit because of an unknown flag, or the kubelet would kill it because its probes fail. kubeadm does not warn about either
+/// problem. The compatibility data is in <see cref="KubernetesReleases"/>, <see cref="EtcdFlags"/>, <see cref="Probes"/> and
+/// <see cref="EtcdAdvisories"/>.
 /// </summary>
 internal static class VersionGate
 {
@@ -14,13 +14,13 @@ internal static class VersionGate
     private static readonly EtcdVersionSpan TwoNames = EtcdVersionSpan.Of("3.6.0", "3.7.0");
 
     /// <summary>
-    /// The requirements that a manifest's kubelet probes can place on the etcd image, such as a /readyz endpoint. Each entry lists the etcd
-    /// versions that meet the requirement.
+    /// The features that the etcd image must provide for the pod's health probes to work, such as a /readyz endpoint. Each entry specifies
+    /// which manifests need the feature, and which etcd versions have it.
     /// </summary>
     private static readonly (Func<EtcdManifestShape, bool> IsUsedBy, EtcdVersionSpan Versions, string Reason)[] Probes =
     [
-        // etcd has the /livez and /readyz endpoints since 3.4.29 and 3.5.11. Sources: etcd CHANGELOG-3.4 (#17128) and CHANGELOG-3.5
-        // (#17039); kubernetes/kubernetes#124465.
+        // etcd added the /livez and /readyz endpoints in versions 3.4.29 and 3.5.11. Sources: etcd's CHANGELOG-3.4 (pull request #17128)
+        // and CHANGELOG-3.5 (pull request #17039), and kubernetes/kubernetes#124465.
         (shape => shape.ReadinessPath is not null, EtcdVersionSpan.Of("3.4.29 3.5.11", null),
             "the manifest's probes use /livez and /readyz"),
 
@@ -43,8 +43,8 @@ internal static class VersionGate
         if (EtcdImage.VersionOf(tag) is not Version etcd || etcd < EtcdFlags.Oldest)
         {
             warnings.Add(
-                $"Image tag '{tag}' does not start with an etcd version of {EtcdFlags.Oldest.ToString(2)} or newer. The image's "
-                + $"compatibility with the manifest of Kubernetes {topology.KubernetesVersion} cannot be checked.");
+                $"Image tag '{tag}' does not start with an etcd version of {EtcdFlags.Oldest.ToString(2)} or newer. EtcdHa therefore "
+                + $"cannot check whether the image works with the etcd manifest for Kubernetes {topology.KubernetesVersion}.");
             return;
         }
 
@@ -69,14 +69,14 @@ internal static class VersionGate
         }
     }
 
-    /// <summary>Returns the names of the flags in kubeadm's etcd manifest that are not supported by every etcd version.</summary>
+    /// <summary>Returns the names of the flags that kubeadm writes to the etcd manifest but that only some etcd versions support.</summary>
     public static IEnumerable<string> FlagsOf(EtcdTopology topology)
     {
         IEnumerable<string> renamed = DefaultArguments(topology).Select(a => a.Name);
         return ShapeOf(topology).ListensForMetrics ? renamed.Prepend(EtcdFlags.ListenMetricsUrls) : renamed;
     }
 
-    /// <summary>Returns those of kubeadm's default etcd arguments whose flags were renamed in etcd 3.6.</summary>
+    /// <summary>Returns the etcd arguments that kubeadm sets by default and that etcd renamed in version 3.6.</summary>
     public static IEnumerable<EtcdNameValue> DefaultArguments(EtcdTopology topology) =>
         ShapeOf(topology).RenamedArguments(EtcdImage.UsesCurrentFlagNames(KubernetesReleases.Of(topology), EtcdImage.TagOf(topology)));
 

@@ -10,7 +10,8 @@ namespace EtcdHa.Core.Spec.Topology;
 internal static partial class ArgumentRules
 {
     private const string AddressAndPorts = "Set the member's Address, ClientPort and PeerPort instead.";
-    private const string Certificates = "Set CertificatesDirectory instead. The files in that directory must have kubeadm's file names.";
+    private const string Certificates =
+        "Set the topology's CertificatesDirectory instead. The certificate files in that directory must have kubeadm's default names.";
 
     /// <summary>
     /// The etcd flags that users may not set as extra arguments. Each flag maps to a message that explains why, or that names the topology
@@ -70,8 +71,8 @@ internal static partial class ArgumentRules
     }
 
     /// <summary>
-    /// Validates the extra etcd arguments and environment variables that are set on a single member. Checks that need the topology are
-    /// skipped.
+    /// Validates one member's own extra etcd arguments and environment variables. This overload has no access to the topology, so it skips
+    /// the checks that depend on topology settings.
     /// </summary>
     public static void Check(EtcdMember member) => OfMember(member, () =>
     {
@@ -216,7 +217,9 @@ internal static partial class ArgumentRules
         }
     }
 
-    /// <summary>Returns the flags in kubeadm's manifest that an extra argument may override.</summary>
+    /// <summary>
+    /// Returns the etcd flags that kubeadm sets in the manifest and that the user is allowed to override with an extra argument.
+    /// </summary>
     private static IEnumerable<string> ReplaceableFlags(EtcdTopology topology) => VersionGate.FlagsOf(topology).Append("snapshot-count");
 
     // Checks whether a value has a character that cannot be passed to etcd. Process arguments cannot contain NUL, and UTF-8 cannot encode

@@ -13,8 +13,8 @@ internal static class ArgumentValues
     private const string Election = "election-timeout";
 
     /// <summary>
-    /// The smallest sensible positive value of each integer flag of etcd. Zero and negative values do not count as too small, because they
-    /// have special meanings: 0 selects etcd's default, and a negative quota-backend-bytes disables the quota.
+    /// Maps each integer flag of etcd to the smallest positive value that EtcdHa accepts without a warning. The minimum does not apply to
+    /// zero or negative values: 0 selects etcd's default, and a negative quota-backend-bytes disables the quota.
     /// </summary>
     private static readonly Dictionary<string, long> Numbers = new(StringComparer.Ordinal)
     {
@@ -35,7 +35,8 @@ internal static class ArgumentValues
     [
         .. topology.ExtraArgs.Where(IsInvalidNumber).Select(a => string.Create(
             CultureInfo.InvariantCulture,
-            $"The argument {a} must be an integer of at least {Numbers[a.Name]}. Specify bytes or milliseconds without a unit.")),
+            $"The argument {a} must be an integer of at least {Numbers[a.Name]}. "
+            + $"Specify a size in bytes or a time in milliseconds, without a unit suffix.")),
         .. Elections(topology),
         .. Repeats(topology),
         .. TlsVersion(topology),
@@ -55,8 +56,8 @@ internal static class ArgumentValues
         && (!long.TryParse(argument.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
             || (number > 0 && number < least));
 
-    // Warns if the election timeout is less than 5 times the heartbeat interval or more than 50000 ms, because etcd then refuses to start.
-    // If the topology sets only one of the two flags, etcd's default is used for the other.
+    // Warns if etcd would refuse to start because of its election-timeout flag. The value must be at least 5 times heartbeat-interval, and
+    // at most 50000 ms. If the topology does not set one of these two flags, the check uses etcd's default for that flag.
     private static IEnumerable<string> Elections(EtcdTopology topology)
     {
         (long heartbeat, long election) = (Milliseconds(topology, Heartbeat) ?? 100, Milliseconds(topology, Election) ?? 1000);
@@ -83,9 +84,9 @@ internal static class ArgumentValues
             ? number
             : null;
 
-    // Returns a warning for each etcd flag that appears more than once in the topology's extra arguments. etcd uses only the last value of
-    // a repeated flag. The exception is feature-gates, whose values etcd merges (see pkg/featuregate in etcd). Some kubeadm versions sort
-    // the values when they write the manifest, so etcd may not use the value that comes last in the topology.
+    // Returns a warning for each etcd flag that the topology's extra arguments set more than once. etcd uses only the value that comes last
+    // in the manifest. That may not be the last value in the topology, because some kubeadm versions sort the values. A repeated
+    // feature-gates flag causes no warning, because etcd merges its values (see pkg/featuregate in etcd).
     private static IEnumerable<string> Repeats(EtcdTopology topology)
     {
         bool areSorted = VersionGate.ShapeOf(topology).SortsExtraArgs;
@@ -95,7 +96,9 @@ internal static class ArgumentValues
             string others = string.Join(" and ", flag.Distinct().Where(value => value != taken).Select(value => $"'{value}'"));
             if (others.Length > 0 && flag.Key != EtcdFlags.FeatureGates)
             {
-                string why = areSorted ? $", because kubeadm {topology.KubernetesVersion} sorts the values of a repeated argument" : "";
+                string why = areSorted
+                    ? $", because kubeadm {topology.KubernetesVersion} sorts the values of a repeated argument and etcd uses the last one"
+                    : "";
                 yield return $"The argument {flag.Key} is set more than once. etcd uses '{taken}'{why}. Ignored values: {others}.";
             }
         }

@@ -8,14 +8,14 @@ namespace EtcdHa.Core.Spec.Topology;
 internal sealed record RunningIds(EtcdMember Member, string? ClusterId, string? MemberId);
 
 /// <summary>
-/// Explains why a running cluster's ID differs from the cluster ID that the topology expects. Only cluster IDs are compared, because a
-/// cluster keeps its ID when members are added or removed. Member IDs are not compared, because the topology cannot predict the ID of a
-/// member that joined after the cluster was bootstrapped.
+/// Explains why a running cluster's ID differs from the cluster ID that the topology expects. A cluster keeps its ID when members are added
+/// or removed, so the cluster ID is a reliable value to compare. Member IDs are not, because the ID of a member that joined an existing
+/// cluster cannot be computed from the topology.
 /// </summary>
 internal static class BootstrapIds
 {
-    // The maximum number of members for which IsBootstrappedBy searches for the members that originally bootstrapped the cluster. The
-    // search tries all 2^n subsets of the topology's n members, so it needs a limit. etcd recommends at most 7 members.
+    // IsBootstrappedBy computes a cluster ID for every subset of the topology's members, and n members have 2^n subsets. It therefore skips
+    // that search if the topology has more members than this limit. etcd recommends at most 7 members.
     private const int MaxBootstrapMembers = 12;
 
     /// <summary>Explains, for each member, why the cluster ID that the member reports is not the ID that the topology expects.</summary>
@@ -40,9 +40,9 @@ internal static class BootstrapIds
     }
 
     /// <summary>
-    /// Checks whether the given cluster ID is the ID of the topology's cluster. If the topology records a cluster ID, the two IDs are
-    /// compared. Otherwise, the given ID must be one that etcd would compute from the topology's initial-cluster-token and some or all of
-    /// the topology's members.
+    /// Checks whether a cluster ID identifies the cluster that the topology describes. If the topology records a cluster ID, the two IDs
+    /// must be equal. If the topology records none, the method computes the possible IDs as etcd would: from the topology's
+    /// initial-cluster-token and each subset of its members.
     /// </summary>
     public static bool IsBootstrappedBy(EtcdTopology topology, ulong clusterId)
     {
@@ -57,8 +57,8 @@ internal static class BootstrapIds
     }
 
     /// <summary>
-    /// Returns the endpoint health results, with a warning on each member whose cluster ID does not match the topology. See
-    /// <see cref="Explain(EtcdTopology, IReadOnlyList{RunningIds})"/>.
+    /// Adds a warning to the health check result of each member that reports a different cluster ID than the topology expects.
+    /// <see cref="Explain(EtcdTopology, IReadOnlyList{RunningIds})"/> builds the warning.
     /// </summary>
     public static IEnumerable<EtcdEndpointHealth> Explain(EtcdTopology topology, IReadOnlyList<EtcdEndpointHealth> rows)
         => Explain(topology, [.. rows.Select(row => new RunningIds(row.Member!, row.ClusterId, row.MemberId))])
@@ -69,17 +69,18 @@ internal static class BootstrapIds
     private static string UnexpectedClusterMessage(
         EtcdTopology topology, RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
-        // Skip the warning about an unexpected cluster ID if any member has the member ID that etcd computes from the topology's unique
-        // initial-cluster-token. Such a member ID proves that this is the right cluster. The cluster ID then differs from the expected ID
-        // only because some of the original members have since been removed from the topology.
+        // etcd computes member IDs from the initial-cluster-token. If the topology's token is unique and a member reports the member ID
+        // that results from it, this is the topology's cluster, so no warning is needed. The cluster ID is unexpected only because some of
+        // the original members have since been removed from the topology.
         if (EtcdIds.AreUnique(topology) && answers.Any(a => a.MemberId == EtcdIds.Hex(EtcdIds.MemberId(topology, a.Member))))
         {
             return "";
         }
 
-        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology expects cluster {bootstrapId}. The cluster was "
-            + "bootstrapped with different members, peer URLs or initial-cluster-token. This is normal if members were removed or moved "
-            + $"later. Otherwise, the data directory {topology.DataDirectory} contains the data of an older cluster.";
+        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but the topology expects cluster {bootstrapId}. The running "
+            + "cluster was bootstrapped with different members, peer URLs or initial-cluster-token than the topology has. This is normal "
+            + "if members were removed or moved after the bootstrap. If no member was removed or moved, the data directory "
+            + $"{topology.DataDirectory} contains the data of an older cluster.";
     }
 
     private static string LeftoverDataMessage(EtcdTopology topology, RunningIds answer, string own) =>
@@ -87,15 +88,15 @@ internal static class BootstrapIds
         + $"\"cluster ID mismatch\". The member's data directory {topology.DataDirectory} is left over from another cluster. Unless you "
         + "need that data, stop the member, move the directory aside and start the member again.";
 
-    // Builds the warning for members that report different cluster IDs, none of which matches the topology. EtcdHa cannot know which of
-    // these clusters is the correct one, so the warning asks the operator to find out.
+    // Builds the warning for the case that the members report different cluster IDs, and the topology expects none of these IDs. EtcdHa
+    // cannot determine which cluster has the correct data, so the warning asks the operator to find out.
     private static string SplitClusterMessage(RunningIds answer, string bootstrapId, IReadOnlyList<RunningIds> answers)
     {
         IEnumerable<RunningIds> others = answers.Where(a => a.ClusterId is not null && a.ClusterId != answer.ClusterId);
         string where = string.Join(", ", others.Select(a => $"{a.Member.Name} runs in {a.ClusterId}"));
-        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but {where}, and the topology expects cluster {bootstrapId}. "
-            + "etcd logs \"cluster ID mismatch\". At least one data directory is left over from another cluster. Find out which cluster "
-            + "has the data that you need before you move any data directory.";
+        return $"{answer.Member.Name} runs in cluster {answer.ClusterId}, but {where}. The topology expects cluster {bootstrapId}. "
+            + "etcd logs \"cluster ID mismatch\". At least one data directory is left over from another cluster. Before you move any "
+            + "data directory, find out which cluster has the data that you need.";
     }
 
     private static bool IsBootstrappedBySubset(EtcdTopology topology, string clusterId)

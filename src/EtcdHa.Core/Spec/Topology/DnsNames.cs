@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace EtcdHa.Core.Spec.Topology;
 
-/// <summary>The name rules of Kubernetes' API machinery (<c>IsDNS1123Subdomain</c>, <c>IsWildcardDNS1123Subdomain</c>).</summary>
+/// <summary>
+/// Validates DNS names with the same rules as Kubernetes (<c>IsDNS1123Subdomain</c> and <c>IsWildcardDNS1123Subdomain</c> in apimachinery).
+/// </summary>
 internal static partial class DnsNames
 {
     /// <summary>The maximum name length that Kubernetes accepts, in characters.</summary>
@@ -13,7 +15,7 @@ internal static partial class DnsNames
     /// </summary>
     public static bool IsSubdomain(string name) => name.Length is > 0 and <= MaxLength && Subdomain().IsMatch(name);
 
-    /// <summary>Checks for <c>*.</c> followed by an RFC 1123 subdomain.</summary>
+    /// <summary>Checks whether a name is a valid wildcard DNS name, which is <c>*.</c> followed by an RFC 1123 subdomain.</summary>
     public static bool IsWildcard(string name) =>
         name.Length <= MaxLength && name.StartsWith("*.", StringComparison.Ordinal) && IsSubdomain(name[2..]);
 

@@ -14,8 +14,8 @@ internal static partial class InitialClusterState
     public const string Existing = "existing";
 
     /// <summary>
-    /// Returns the text of a manifest or kubeadm configuration with <c>initial-cluster-state</c> set to <c>existing</c>. If the cluster has
-    /// not been created yet, the text is returned unchanged.
+    /// Sets <c>initial-cluster-state</c> to <c>existing</c> in the text of a manifest or kubeadm configuration, and returns the result. If
+    /// the topology's cluster has not been bootstrapped yet, returns the text unchanged.
     /// </summary>
     public static string For(EtcdTopology topology, string text) => topology.ClusterId is null ? text : With(text, Existing);
 

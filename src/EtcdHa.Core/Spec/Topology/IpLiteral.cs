@@ -10,7 +10,7 @@ namespace EtcdHa.Core.Spec.Topology;
 /// </summary>
 internal static class IpLiteral
 {
-    /// <summary>Parses an IP address without brackets, port or zone.</summary>
+    /// <summary>Tries to parse an IP address. The text must not contain brackets, a port or an IPv6 zone.</summary>
     public static bool TryParse(string text, out IPAddress address)
     {
         // Accept an IPv4 address only in its canonical form, without leading zeros. Go 1.17 and later also reject leading zeros, because

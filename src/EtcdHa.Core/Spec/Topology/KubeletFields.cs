@@ -11,8 +11,8 @@ internal static partial class KubeletFields
     public static readonly string[] Names =
         ["dropInPath", "configPath", "generation", "cgroupDriver", "containerRuntimeEndpoint", "settings"];
 
-    // The KubeletConfiguration fields that move the kubelet's health endpoint. Users may not set them, because EtcdHa checks the kubelet's
-    // health at the default address and port.
+    // The KubeletConfiguration fields that change the address and port of the kubelet's health endpoint. Users must not set these fields,
+    // because EtcdHa checks the kubelet's health at the default address and port.
     private static readonly string[] HealthFields = ["healthzBindAddress", "healthzPort"];
 
     public static EtcdKubeletOptions Read(YamlMapReader parent) => parent.Map("kubelet", "kubelet", Names) is not { } map ? new() : new()

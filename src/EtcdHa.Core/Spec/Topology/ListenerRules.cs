@@ -36,8 +36,8 @@ internal static class ListenerRules
         }
     }
 
-    // Checks whether a MetricsPort setting gives the member a metrics port other than kubeadm's default. Both the member and the topology
-    // can set MetricsPort. The topology's MetricsPort is ignored if the member has its own listen-metrics-urls argument.
+    // Checks whether the MetricsPort setting gives a member a metrics port other than kubeadm's default, 2381. The member's own MetricsPort
+    // takes precedence over the topology's. If the member has its own listen-metrics-urls argument, only the member's MetricsPort counts.
     private static bool MovesMetrics(EtcdMember member, EtcdTopology topology)
     {
         bool hasOwn = member.ExtraArgs.Any(a => a.Name == EtcdFlags.ListenMetricsUrls);

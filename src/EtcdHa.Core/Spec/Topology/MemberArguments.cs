@@ -16,9 +16,9 @@ internal static class MemberArguments
     public const string InitialClusterToken = "initial-cluster-token";
 
     /// <summary>
-    /// Returns a copy of the topology with one member's extra etcd arguments and environment variables merged in. If the member and the
-    /// topology set the same name, only the member's value is kept. If both values were kept, the member's value might not take effect. The
-    /// reason is that kubeadm's API up to v1beta3 allows only one value per name, and kubeadm 1.31 sorts duplicates by value.
+    /// Returns a copy of the topology that also contains one member's extra etcd arguments and environment variables. If the member and the
+    /// topology both set an argument or variable, only the member's value is kept. Keeping both values would not reliably give the member's
+    /// value precedence: kubeadm's API up to v1beta3 allows only one value per name, and kubeadm 1.31 sorts duplicate arguments by value.
     /// </summary>
     public static EtcdTopology For(this EtcdTopology topology, EtcdMember member) => topology with
     {
@@ -31,8 +31,8 @@ internal static class MemberArguments
         => topology.For(member).ExtraArgs.LastOrDefault(a => a.Name == flag)?.Value;
 
     /// <summary>
-    /// Returns a member's etcd arguments in the order that the kubeadm HA etcd guide uses. <c>initial-cluster-token</c> follows
-    /// <c>initial-cluster-state</c>, and user-defined arguments come last.
+    /// Returns a member's extra etcd arguments, in the same order as in the kubeadm HA etcd guide. If the topology has an
+    /// <c>initial-cluster-token</c>, that argument is inserted after <c>initial-cluster-state</c>. The user's own arguments come last.
     /// </summary>
     public static IReadOnlyList<EtcdNameValue> Of(EtcdTopology topology, EtcdMember member)
     {

@@ -14,7 +14,9 @@ internal sealed record MemberListener(string Use, string Flag, string Host, int 
         ["listen-client-http-urls"] = "HTTP",
     };
 
-    /// <summary>Returns all listeners of a member. URLs that etcd rejects are skipped.</summary>
+    /// <summary>
+    /// Returns every IP address and port on which a member's etcd listens. Listen URLs that etcd would reject are skipped.
+    /// </summary>
     public static IEnumerable<MemberListener> Of(EtcdMember member, EtcdTopology topology)
     {
         (string Flag, string Url)[] given = [.. GivenUrls(topology.For(member))];

@@ -138,7 +138,8 @@ internal static class MemberRules
         EtcdTopologyException Refused(EtcdError errorId) => new(errorId, member.Name, text);
     }
 
-    // Same as Go's net.IP.IsGlobalUnicast, which kubeadm requires for advertiseAddress (apimachinery VerifyAPIServerBindAddress).
+    // Checks whether an IP address is a global unicast address, with the same rules as Go's net.IP.IsGlobalUnicast. kubeadm requires such
+    // an address for advertiseAddress (see VerifyAPIServerBindAddress in apimachinery).
     private static bool IsGlobalUnicast(IPAddress address)
     {
         if (address.AddressFamily == AddressFamily.InterNetworkV6)

@@ -94,8 +94,8 @@ internal static partial class SettingsRules
 
     private static void CheckPaths(EtcdTopology topology)
     {
-        // None of the three directories below may be inside another. The data directory and the certificates directory must be separate,
-        // because the etcd pod mounts the data and the etcd certificates as separate volumes. The manifest directory must be separate,
+        // Check that the data, certificates and manifest directories are not nested inside each other. The etcd pod mounts the data and the
+        // certificates as separate volumes, so those two directories must not overlap. The manifest directory must not overlap with either,
         // because the kubelet treats every file in it as a pod manifest.
         (string What, string Path)[] directories =
         [
@@ -152,7 +152,7 @@ internal static partial class SettingsRules
     // failureThreshold, which must be at least 1 and fit in 32 bits.
     private static void CheckHealthCheckTimeout(TimeSpan timeout)
     {
-        string? reason = timeout <= TimeSpan.Zero ? "zero or negative, so etcd's startup probe would allow etcd no time to start"
+        string? reason = timeout <= TimeSpan.Zero ? "zero or negative, so the startup probe would give etcd no time to start"
             : timeout / TimeSpan.FromSeconds(10) > int.MaxValue ? "too long: the failureThreshold of etcd's startup probe would overflow"
             : null;
         if (reason is not null)

@@ -71,7 +71,8 @@ internal static partial class GoDuration
         return true;
     }
 
-    // The limit for the absolute value of a Go duration: 2^63 nanoseconds. Go stores a duration in an int64, whose minimum is -2^63.
+    // The largest absolute value of a Go duration, in nanoseconds. Go stores a duration in an int64, so the most negative duration is -2^63
+    // nanoseconds.
     private static UInt128 MinMagnitude => (UInt128)1 << 63;
 
     // Converts one component of a duration, such as the 1.5 in "1.5h", to nanoseconds. The parameter "unit" is the length of the
@@ -118,8 +119,8 @@ internal static partial class GoDuration
         _ => 3_600_000_000_000,
     };
 
-    // Matches a duration in Go's syntax, such as 1h30m. The unit for microseconds can be written as "us", or with the micro sign (U+00B5)
-    // or the Greek letter mu (U+03BC) in place of the "u".
+    // Matches a duration in Go's syntax, such as 1h30m. Go accepts three spellings of the unit for microseconds: "us", the micro sign
+    // (U+00B5) followed by "s", and the Greek letter mu (U+03BC) followed by "s".
     [GeneratedRegex(
         @"\A[-+]?(0|((?<number>[0-9]+(\.[0-9]*)?|\.[0-9]+)(?<unit>ns|us|\u00B5s|\u03BCs|ms|s|m|h))+)\z",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]

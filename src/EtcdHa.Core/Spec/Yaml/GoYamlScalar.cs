@@ -3,9 +3,9 @@ using System.Text;
 namespace EtcdHa.Core.Spec.Yaml;
 
 /// <summary>
-/// Formats a string as a YAML scalar, byte for byte as go-yaml v2 does. A string is unquoted if possible. It is single-quoted if it
-/// contains a YAML indicator character. It is double-quoted if it has special characters or would parse as a non-string value. It is a
-/// literal block if it has line feeds. Long lines are folded at the first space after column 80.
+/// Formats a string as a YAML scalar, byte for byte as go-yaml v2 does. The string stays unquoted if possible. A string with a YAML
+/// indicator character gets single quotes. A string that has special characters, or that YAML would read as another type, gets double
+/// quotes. A string with line feeds becomes a literal block. Long lines are folded at the first space after column 80.
 /// </summary>
 internal sealed class GoYamlScalar
 {
@@ -17,7 +17,7 @@ internal sealed class GoYamlScalar
     private readonly int _indent;
     private int _column;
 
-    // True if nothing but indentation has been written since the last line break.
+    // Whether the current line of YAML output contains only indentation so far.
     private bool _atLineStart;
 
     private GoYamlScalar(string value, int column, int indent)

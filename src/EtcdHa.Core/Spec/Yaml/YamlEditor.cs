@@ -9,8 +9,8 @@ namespace EtcdHa.Core.Spec.Yaml;
 /// </summary>
 internal sealed partial class YamlEditor
 {
-    // The fields that identify an item of a YAML list. When a list is edited, an old item and a new item count as the same item if one of
-    // these fields has the same value in both. The fields are compared in the order listed here.
+    // The fields that identify an item of a YAML list, in the order in which they are tried. When a list is edited, a new item matches an
+    // old item if both have the same value in one of these fields.
     private static readonly string[] IdentityFields = ["name", "address", "host", "value"];
 
     private readonly List<(int Start, int End, string Text)> _edits = [];
@@ -151,9 +151,8 @@ internal sealed partial class YamlEditor
         return true;
     }
 
-    // Finds which items of an old YAML list ("before") correspond to the items of the new list ("after"). For each new item, the returned
-    // array has the index of the corresponding old item, or -1 if there is none. Items are matched only in their existing order, so the
-    // indexes of the old items are ascending.
+    // Matches the items of a new YAML list ("after") to the items of the old list ("before"). For each new item, returns the index of the
+    // matching old item, or -1 if there is none. Items are never reordered, so the returned indexes other than -1 are in ascending order.
     private static int[] Match(IReadOnlyList<YamlTree> before, IReadOnlyList<YamlTree> after)
     {
         Func<YamlTree, YamlTree, bool>[] rules =
@@ -219,8 +218,8 @@ internal sealed partial class YamlEditor
             return (line - (_text[..line].EndsWith("\r\n", StringComparison.Ordinal) ? 2 : 1), end);
         }
 
-        // The YAML key being removed shares its line with the dash of a list item. Move the item's next key up onto that line, so that the
-        // dash is still followed by a key.
+        // Handle removing a YAML key that is on the same line as a list item's dash, as in "- name: x". Move the item's next key up to that
+        // line, so that the dash is still followed by a key.
         bool canMoveUp = i + 1 < children.Length && !children[i + 1].IsRemoved
             && string.IsNullOrWhiteSpace(_text[end..children[i + 1].Start]);
         return (children[i].Start, canMoveUp ? children[i + 1].Start : end);

@@ -160,7 +160,9 @@ internal sealed class YamlMapReader
     public EtcdTopologyException Error(YamlTree node, EtcdError errorId, params object?[] arguments)
         => Error(null, node, errorId, arguments);
 
-    /// <summary>Creates an error that points to a node in the YAML file and has an inner exception.</summary>
+    /// <summary>
+    /// Creates an error that gives the line and column of a node in the YAML file. The given cause becomes the error's inner exception.
+    /// </summary>
     public EtcdTopologyException Error(Exception? cause, YamlTree node, EtcdError errorId, params object?[] arguments)
         => ErrorAt(_fileName, node.Line, node.Column, cause, errorId, arguments);
 

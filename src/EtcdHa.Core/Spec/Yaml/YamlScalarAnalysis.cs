@@ -40,7 +40,8 @@ internal readonly partial record struct YamlScalarAnalysis(bool PlainAllowed, bo
     }
 
     /// <summary>
-    /// Checks whether the unquoted text parses as a string, and not as a number, Boolean, null, timestamp or base 60 number.
+    /// Checks whether a YAML parser would read the text as a string if the text were unquoted. Returns false for text that looks like a
+    /// number (including base 60), a Boolean, null or a timestamp.
     /// </summary>
     public static bool ResolvesToString(string value)
     {

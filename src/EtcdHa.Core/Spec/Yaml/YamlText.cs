@@ -39,7 +39,7 @@ internal static partial class YamlText
         return text.Append('"').ToString();
     }
 
-    /// <summary>Checks whether a character must be escaped inside double quotes.</summary>
+    /// <summary>Checks whether a character must be escaped in a double-quoted YAML string.</summary>
     public static bool NeedsEscape(Rune rune) =>
         !YamlScalarAnalysis.IsPrintable(rune) || YamlScalarAnalysis.IsBreak(rune) || rune.Value is '"' or '\\';
 

@@ -10,8 +10,8 @@ internal interface ISshTransport : IAsyncDisposable
     bool IsOpen => true;
 
     /// <summary>
-    /// Whether this connection can run a long-lived remote command that answers many requests over standard input and output. Such a
-    /// command permanently occupies one SSH session, so the value is false if the host's sshd allows too few sessions.
+    /// Whether this SSH connection can keep a remote command running, to exchange many requests and responses over its standard input and
+    /// output. Such a command occupies one SSH session the whole time, so the value is false if the host's sshd allows too few sessions.
     /// </summary>
     bool SupportsDialogue => false;
 

@@ -1,10 +1,10 @@
 namespace EtcdHa.Core.Transport.Shell;
 
 /// <summary>
-/// The policy for retrying an operation after its SSH connection drops. Use this policy only for operations that are safe to repeat.
-/// Inspections are safe to repeat. A file copy is safe to repeat if it uploads all files before it moves any of them into place. Some
-/// failures are never retried, because a retry would not help or could do harm. These are a rejected host key, a rejected login or
-/// password, a sudo failure, a timeout, and a script whose outcome is unknown.
+/// The policy for retrying an operation after its SSH connection drops. Use this policy only for operations that are safe to repeat, such
+/// as inspecting a host. A file copy is also safe to repeat, if it uploads all files before it moves any of them into place. The policy
+/// never retries after a rejected host key, a rejected login or password, a sudo failure or a timeout. It also never retries a script whose
+/// outcome is unknown. In those cases, a retry would not help or could do harm.
 /// </summary>
 /// <param name="Delays">The delay before each retry; empty for a single attempt.</param>
 internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
@@ -35,8 +35,8 @@ internal sealed record ReconnectPolicy(IReadOnlyList<TimeSpan> Delays)
         }
     }
 
-    // Checks whether an SSH error means that the connection dropped, in which case the operation is retried. "Host unreachable" and a
-    // connect timeout count as a dropped connection only when they occur during a retry. On the first attempt, these two errors are final.
+    // Checks whether an SSH error counts as a dropped connection, which makes EtcdHa retry the operation. An unreachable host or a connect
+    // timeout on the first attempt is not retried. If an earlier attempt has already lost its connection, these two errors are retried too.
     private static bool IsDrop(EtcdSshException error, int number) => error.Id is EtcdError.SshConnectionLost or EtcdError.SshConnectFailed
         || (number > 1 && error.Id is EtcdError.SshHostUnreachable or EtcdError.SshConnectTimeout);
 }

@@ -20,8 +20,8 @@ internal sealed record RemoteScript(string Step, string Text)
     public IReadOnlyList<ReadOnlyMemory<byte>> Inputs { get; init; } = [];
 
     /// <summary>
-    /// Whether the script starts a program that reads <see cref="Inputs"/> directly from file descriptor 3. If true, the script gets its
-    /// own remote shell. In a shared shell, the program might also consume input that is meant for the next script.
+    /// Whether the script starts a program that reads <see cref="Inputs"/> directly from file descriptor 3. Such a script never shares a
+    /// remote shell with other scripts, because the program could consume the input of the next script.
     /// </summary>
     public bool ReadsInputItself { get; init; }
 
@@ -29,9 +29,9 @@ internal sealed record RemoteScript(string Step, string Text)
     public TimeSpan Timeout { get; init; } = DefaultTimeout;
 
     /// <summary>
-    /// A cleanup script that runs if the caller cancels the main script; empty for no cleanup. It does not run if the main script times
-    /// out. The cleanup script may start before the main script has exited: to keep cancellation fast, it is sent in the same SSH round
-    /// trip as the signals that stop the main script.
+    /// A cleanup script that runs if the caller cancels the main script; empty for no cleanup. The cleanup script does not run if the main
+    /// script times out. To keep cancellation fast, the cleanup script is sent together with the signals that stop the main script. It may
+    /// therefore start before the main script has exited.
     /// </summary>
     public string OnCancelled { get; init; } = "";
 

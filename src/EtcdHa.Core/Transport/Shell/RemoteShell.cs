@@ -25,8 +25,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     public string Host => host;
 
     /// <summary>
-    /// The markers (unique words in the process arguments) of scripts that may still be running on the host, because the connection was
-    /// lost before they finished.
+    /// Identifies the scripts that may still be running on the host because the SSH connection was lost before they finished. Each entry is
+    /// a script's marker: a unique word in the script's process arguments.
     /// </summary>
     internal IReadOnlyCollection<string> OrphanedMarkers => _lost;
 
@@ -62,8 +62,8 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
                 ? await TakeTurnAsync(idle, script, marker, timeout.Token)
                 : (null, await ExecuteAsync(script, script.AsRoot, marker, timeout.Token));
 
-            // Keep the root shell for reuse only if no stop signal is being sent to it. That signal would also kill the shell's next
-            // script.
+            // Do not reuse the root shell if its last script was cancelled or timed out. The signal that is sent to stop that script could
+            // also kill the shell's next script.
             if (shell is { WasLate: false } && stopOnTimeout.Unregister() && !timeout.IsCancellationRequested)
             {
                 _idle.Push(shell);
@@ -109,13 +109,13 @@ internal sealed class RemoteShell(ISshTransport transport, string host, RemoteSu
     // the password.
     private bool SharesShells => transport.SupportsDialogue && !_sudo.SendsPassword && _lateShells < 2;
 
-    // Whether sudo may be used to stop a remote script that runs as root. False until sudo has accepted the password once, so that a wrong
-    // password is not sent to the host a second time.
+    // Whether sudo may be used to stop a remote script that runs as root. If sudo needs a password, the value is false until sudo has
+    // accepted that password once. This avoids sending a wrong password to the host a second time.
     private bool CanStopAsRoot => !_sudo.SendsPassword || _sudo.IsVerified;
 
-    // Sends a stop signal to the given remote scripts, if the SSH connection still works. This method waits only briefly for the signal to
-    // be sent, because a cmdlet must end within 2 seconds of Ctrl+C. If sudo is still checking the password when that wait ends, the method
-    // returns, and the signal is sent in the background.
+    // Sends a stop signal to the given remote scripts, if the SSH connection still works. The method waits only briefly, because a cmdlet
+    // must end within 2 seconds of Ctrl+C. If sending takes longer, for example because sudo is checking the password, it continues in the
+    // background.
     private async Task StopAsync(string[] markers, bool asRoot, string then)
     {
         string stop = RemoteShellProtocol.StopScript(markers);

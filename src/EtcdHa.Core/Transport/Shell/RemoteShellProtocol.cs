@@ -27,9 +27,9 @@ internal static class RemoteShellProtocol
     public const int NotRoot = 123;
 
     /// <summary>
-    /// The last word of the custom password prompt that EtcdHa configures for sudo. EtcdHa watches for this prompt to detect a wrong
-    /// password, because sudo then prints the prompt a second time. The prompt ends with a newline, so that EtcdHa receives it immediately
-    /// as a complete line.
+    /// The last word of the custom password prompt that EtcdHa passes to sudo. If the password is wrong, sudo prints the prompt a second
+    /// time, so EtcdHa watches for the prompt to detect a wrong password. The full prompt ends with a newline, so that EtcdHa receives it
+    /// immediately as a complete line.
     /// </summary>
     public const string Prompt = " asks";
 

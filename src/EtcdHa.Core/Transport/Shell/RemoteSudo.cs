@@ -19,8 +19,8 @@ internal sealed class RemoteSudo(EtcdSudoMode mode = EtcdSudoMode.Auto, SecureSt
     public bool SendsPassword => mode == EtcdSudoMode.Password || (mode == EtcdSudoMode.Auto && password is not null);
 
     /// <summary>
-    /// Whether the most recent use of sudo on this host succeeded. If so, the sudo password is known to be correct. EtcdHa can then safely
-    /// use the password again when it has to stop a script that runs as root.
+    /// Whether the most recent sudo call on this host succeeded, which shows that the sudo password is correct. If true, EtcdHa can safely
+    /// use sudo again to stop a script that is running as root.
     /// </summary>
     internal bool IsVerified
     {

@@ -15,8 +15,8 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
 {
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(1);
 
-    // The maximum age at which a root shell is still reused for another script. On the host, the shell rejects new scripts once it is five
-    // seconds old. The limit here is one second lower, because the host measures the shell's age only in whole seconds.
+    // How long after its start a root shell may be reused for another script. The shell itself rejects new scripts five seconds after its
+    // start. This value is one second lower, because the shell measures time only in whole seconds.
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(4);
 
     private readonly long _madeAt = Stopwatch.GetTimestamp();
@@ -28,9 +28,8 @@ internal sealed class RootShell(ISshTransport transport, RemoteSudo sudo, string
     public string Marker => marker;
 
     /// <summary>
-    /// Whether EtcdHa closed this root shell because output was delayed. EtcdHa waits one second for missing output from the first script
-    /// that runs in the shell. Output can be missing if the SSH user's login shell discards standard error, or buffers all output until the
-    /// SSH command exits.
+    /// Whether EtcdHa closed this root shell because the complete output of the shell's first script did not arrive within one second. This
+    /// can happen if the SSH user's login shell discards standard error, or buffers all output until the SSH command exits.
     /// </summary>
     public bool WasLate { get; private set; }
 

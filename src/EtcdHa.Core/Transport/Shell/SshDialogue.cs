@@ -21,8 +21,8 @@ internal sealed class SshDialogue
     /// <summary>Writes the next request to the remote command's standard input. Discards the output of earlier requests.</summary>
     /// <param name="lastWord">The marker that the remote command prints after its response. The response is complete when the marker has
     /// appeared on both stdout and stderr.</param>
-    /// <returns>A task that completes when the response is complete. The task never completes if the remote command exits first. If the
-    /// standard input is already closed, this method sends nothing and returns null.</returns>
+    /// <returns>A task that completes when the whole response has arrived. If the remote command exits before it has responded, the task
+    /// never completes. If the command's standard input is already closed, this method sends nothing and returns null.</returns>
     public Task? Send(ReadOnlyMemory<byte> question, byte[] lastWord)
     {
         lock (_lock)

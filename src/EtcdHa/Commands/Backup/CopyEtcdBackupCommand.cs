@@ -47,7 +47,7 @@ public sealed class CopyEtcdBackupCommand : ClusterCommand
     [Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
-    /// <summary>The number of backups to download, newest first.</summary>
+    /// <summary>The number of backups to download. The cmdlet selects the most recent backups.</summary>
     [Parameter, ValidateRange(1, int.MaxValue)]
     public int Newest { get; set; } = 1;
 

@@ -69,7 +69,7 @@ public sealed class RegisterEtcdBackupScheduleCommand : ProcedureCommand
         };
         if (schedule != context.Topology.BackupSchedule && members.Count < context.Topology.Members.Count)
         {
-            // All hosts share one schedule, so the schedule cannot be changed for only some members.
+            // Refuse to change the backup schedule for only some of the members, because all hosts must use the same schedule.
             throw new EtcdTopologyException(
                 EtcdError.AllMembersRequired, string.Join(", ", members), context.Topology, MyInvocation.MyCommand.Name)
             {

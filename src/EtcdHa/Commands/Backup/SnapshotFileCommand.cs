@@ -5,12 +5,12 @@ using EtcdHa.Paths;
 
 namespace EtcdHa.Commands;
 
-/// <summary>The base class of cmdlets that convert a snapshot file and write the result next to it.</summary>
+/// <summary>The base class of cmdlets that encrypt or decrypt a snapshot file. The output file is written next to the input file.</summary>
 public abstract class SnapshotFileCommand : AsyncCmdlet
 {
     private readonly List<string> _paths = [];
 
-    /// <summary>The path of the file. Wildcards are not expanded.</summary>
+    /// <summary>The path of the snapshot file. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("LiteralPath", "PSPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
@@ -30,7 +30,10 @@ public abstract class SnapshotFileCommand : AsyncCmdlet
         }
     });
 
-    /// <summary>Converts the path parameters of the derived cmdlet to absolute paths.</summary>
+    /// <summary>
+    /// Called once before any snapshot file is processed. A derived cmdlet overrides this method to convert its own path parameters to
+    /// absolute paths.
+    /// </summary>
     private protected abstract void Begin();
 
     private protected abstract string TargetOf(string path);

@@ -105,8 +105,9 @@ public sealed class UpdateEtcdCertificateAuthorityCommand : WholeClusterCommand
     public IPAddress[] KnownClient { get; set; } = [];
 
     /// <summary>
-    /// The timeout for each of these waits: until a member can be restarted safely, until the cluster is healthy after that restart, and
-    /// until an API server has restarted. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// How long to wait at each of three points in the CA rotation. The cmdlet waits until a member can be restarted safely. It waits for
+    /// the cluster to become healthy after that restart. It also waits for each API server to restart. Specify a duration such as 90s or
+    /// 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

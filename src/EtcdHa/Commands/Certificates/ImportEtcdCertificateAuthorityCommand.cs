@@ -32,7 +32,8 @@ public sealed class ImportEtcdCertificateAuthorityCommand : PSCmdlet
     public string? KeyPath { get; set; }
 
     /// <summary>
-    /// The staging folder. The default is etcd-staging next to the topology file, or in the current location if there is no file.
+    /// The staging folder to import the CA into. The default is the folder etcd-staging next to the topology file. If there is no topology
+    /// file, the default is ./etcd-staging.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }

@@ -9,16 +9,16 @@ namespace EtcdHa.Commands;
 
 /// <summary>Renews expiring or expired certificates of a cluster, one member at a time, without a restart.</summary>
 /// <remarks>
-/// <para>For each member, the cmdlet creates new keys and certificates in the staging folder. It then copies the keys and certificates to
-/// the member's host together. etcd needs no restart, because it reloads these files for each new connection.</para>
+/// <para>For each member, the cmdlet creates new keys and certificates in the staging folder. It then copies all of these files to the
+/// member's host in one step. etcd needs no restart, because it reloads the files for each new connection.</para>
 /// <para>After renewing a member, the cmdlet verifies that the member presents its new certificate and accepts the new client certificate.
 /// The cmdlet also verifies that all previously healthy members are still healthy. If the renewal fails for one member, the remaining
 /// members are not changed.</para>
 /// <para>Renewal also works if all certificates have expired or certificate files are missing. To resume an interrupted renewal, run the
 /// command again.</para>
 /// <para>The cmdlet inspects every host before it changes anything. It refuses a host whose etcd does not trust the CA in the staging
-/// folder. It also checks the source addresses from which each host connects to the other members. It refuses a host if one of these
-/// addresses would be missing from the host's new peer certificate.</para>
+/// folder. It also refuses a host that connects to other members from an IP address that the host's new peer certificate would not
+/// list.</para>
 /// <para>If an external CA signs your certificates (see New-EtcdCertificateRequest), run the cmdlet twice. The first run creates new keys
 /// and certificate signing requests, and does not change the hosts. Have the requests signed, and import the certificates with
 /// Import-EtcdCertificate. The second run copies the certificates to the hosts.</para>
@@ -70,17 +70,19 @@ public sealed class UpdateEtcdCertificateCommand : ProcedureCommand
     public TimeSpan? Within { get; set; }
 
     /// <summary>
-    /// IP addresses and DNS names to add to the members' server and peer certificates, in addition to those in the topology.
+    /// IP addresses and DNS names to add as SANs to the members' server and peer certificates. The SANs that the topology specifies are
+    /// kept.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     public string[] AddSan { get; set; } = [];
 
-    /// <summary>A new key algorithm for all certificates except the CA, such as ECDSA-P256.</summary>
+    /// <summary>The key algorithm for the renewed certificates, such as ECDSA-P256. The CA's key is not changed.</summary>
     [Parameter, KeyAlgorithmTransformation, PSDefaultValue(Help = "from the topology")]
     public EtcdKeyAlgorithm? KeyAlgorithm { get; set; }
 
     /// <summary>
-    /// How long to wait for the members to be healthy after each renewal. Specify a duration such as 90s or 5m, or a number of seconds.
+    /// How long to wait for the members to be healthy after the cmdlet has renewed one member's certificates. Specify a duration such as
+    /// 90s or 5m, or a number of seconds.
     /// </summary>
     [Parameter, Duration(1, 86400)]
     public TimeSpan HealthTimeout { get; set; } = TimeSpan.FromSeconds(120);

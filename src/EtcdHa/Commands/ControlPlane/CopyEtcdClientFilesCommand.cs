@@ -62,7 +62,8 @@ public sealed class CopyEtcdClientFilesCommand : StepCommand
     /// <summary>
     /// The absolute path of the certificates directory on the control plane hosts. The cmdlet saves this path in the topology.
     /// </summary>
-    [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the directory saved in the topology; if none, /etc/kubernetes/pki")]
+    [Parameter, ValidateNotNullOrEmpty]
+    [PSDefaultValue(Help = "the directory saved in the topology, or /etc/kubernetes/pki if none is saved")]
     public string? CertificatesDirectory { get; set; }
 
     /// <summary>Overwrites the etcd CA certificate on a control plane host even if it differs from the CA in the staging folder.</summary>

@@ -45,7 +45,10 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
 
     private string? _kubeadmConfig;
 
-    /// <summary>Returns only the endpoints of these members, and endpoints that belong to no member. Wildcards are allowed.</summary>
+    /// <summary>
+    /// Limits the output to the etcd endpoints of the specified members. Endpoints that belong to no member are always included. Wildcards
+    /// are allowed.
+    /// </summary>
     [Parameter, SupportsWildcards, ValidateNotNullOrEmpty, PSDefaultValue(Help = "all members")]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public override string[]? Member { get; set; }
@@ -57,7 +60,10 @@ public sealed class TestEtcdExternalConfigCommand : SshCommand
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "the control plane's ConfigMap")]
     public string? KubeadmConfigPath { get; set; }
 
-    /// <summary>Returns one Boolean instead of rows. It is $true if every host was inspected and every endpoint is Ok.</summary>
+    /// <summary>
+    /// Returns a single Boolean instead of one result per etcd endpoint. The value is $true if every control plane host was inspected and
+    /// every endpoint has the state Ok.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 

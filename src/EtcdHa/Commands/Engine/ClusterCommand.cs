@@ -16,8 +16,8 @@ public abstract class ClusterCommand : SshCommand
 
     private protected abstract string Activity { get; }
 
-    // The text of the confirmation prompt for each member. It is always null here, because a cmdlet that works on whole clusters prompts
-    // once per cluster, not once per member.
+    // The base class uses this text to ask for confirmation once per member. Return null to disable those prompts, because a cmdlet that
+    // works on whole clusters asks once per cluster instead.
     private protected sealed override string? Effect => null;
 
     private protected override StagingUse Staging => StagingUse.Needed;

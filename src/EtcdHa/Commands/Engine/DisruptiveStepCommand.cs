@@ -11,8 +11,8 @@ public abstract class DisruptiveStepCommand : StepCommand
     private bool _confirmsPlan;
 
     /// <summary>
-    /// Continues even if the change makes the running cluster lose its quorum. The cmdlet first waits for temporary problems to clear.
-    /// Without this switch, such a change is refused.
+    /// Allows the cmdlet to stop or restart a member even if the running cluster loses its quorum as a result. Without this switch, the
+    /// cmdlet refuses to do so. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
@@ -26,8 +26,8 @@ public abstract class DisruptiveStepCommand : StepCommand
 
     private protected sealed override bool ConfirmsPlan => _confirmsPlan;
 
-    // Decides when the cmdlet asks for confirmation. With the default $ConfirmPreference (High), it asks only before it stops or restarts a
-    // running etcd. It therefore does not ask when it installs a new cluster or has nothing to change.
+    // Decides when the cmdlet asks for confirmation. With the default $ConfirmPreference (High), the cmdlet asks only before stopping or
+    // restarting a running etcd. For example, the cmdlet does not ask before installing a new cluster.
     private protected sealed override void Begin() => _confirmsPlan = IsDryRun
         || MyInvocation.BoundParameters.ContainsKey("Confirm")
         || !LanguagePrimitives.TryConvertTo(GetVariableValue("ConfirmPreference"), out ConfirmImpact preference)

@@ -8,8 +8,8 @@ using EtcdHa.Errors;
 namespace EtcdHa.Commands;
 
 /// <summary>
-/// The base class of cmdlets that work on every member's host in parallel over SSH. A failed host causes a non-terminating error, and the
-/// other hosts continue.
+/// The base class of cmdlets that work on all members' hosts in parallel over SSH. If the work fails on one host, the cmdlet writes a
+/// non-terminating error and continues on the other hosts.
 /// </summary>
 public abstract class HostCommand : SshCommand
 {
@@ -91,7 +91,8 @@ public abstract class HostCommand : SshCommand
     }
 
     /// <summary>
-    /// Lets a cmdlet prepare for one host before the SSH connection is opened. Throw to refuse the host. Runs on the thread pool.
+    /// Runs on the thread pool before the cmdlet opens the SSH connection to a host. A cmdlet can override this method to prepare its work,
+    /// or to reject the host by throwing an exception.
     /// </summary>
     private protected virtual void Prepare(MemberWork work)
     {

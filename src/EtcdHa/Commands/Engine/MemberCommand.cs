@@ -28,14 +28,14 @@ public abstract class MemberCommand : AsyncCmdlet
     public virtual EtcdTopology Topology { get; set; } = null!;
 
     /// <summary>
-    /// The names of the members to process. Wildcards are allowed. By default, all members are processed. However, cmdlets that stop,
-    /// uninstall, remove, repair, move or rename a member require a name. If you pipe in an object that has a Member property, the cmdlet
-    /// processes the member that this property names.
+    /// The names of the members to process. Wildcards are allowed. Most cmdlets process all members by default. You must specify a name for
+    /// cmdlets that stop, uninstall, remove, repair, move or rename a member. If you pipe in an object that has a Member property, the
+    /// cmdlet takes the member from that property.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
-    [PSDefaultValue(Help = "all members, unless the cmdlet requires a name")]
+    [PSDefaultValue(Help = "all members, unless the cmdlet requires a member name")]
     [ArgumentCompleter(typeof(MemberCompleter))]
     public virtual string[]? Member { get; set; }
 
@@ -58,7 +58,9 @@ public abstract class MemberCommand : AsyncCmdlet
         return isStaging ? folder : Path.Combine(folder, StagingName);
     }
 
-    /// <summary>Returns the default staging folder of a topology file. Any other path is returned unchanged.</summary>
+    /// <summary>
+    /// If the path refers to a topology file, returns that topology's default staging folder. Returns any other path unchanged.
+    /// </summary>
     /// <param name="path">An absolute path.</param>
     internal static string StagingFolderAt(string path)
         => File.Exists(path) && TopologyStore.TryLoad(path) is { } topology ? DefaultStagingOf(topology) : path;
@@ -69,7 +71,7 @@ public abstract class MemberCommand : AsyncCmdlet
     /// </summary>
     private protected abstract string? Effect { get; }
 
-    /// <summary>How the cmdlet uses the staging folder.</summary>
+    /// <summary>Whether the cmdlet requires the staging folder, and whether it checks that the folder belongs to the cluster.</summary>
     private protected virtual StagingUse Staging => StagingUse.IfPresent;
 
     /// <summary>Whether the cmdlet does its work once per topology instead of once per member.</summary>
@@ -159,8 +161,8 @@ public abstract class MemberCommand : AsyncCmdlet
     private protected abstract Task ProcessAsync(
         IReadOnlyList<MemberWork> members, IPipeline pipeline, CancellationToken cancellationToken);
 
-    // Returns the same topology instance for all piped objects that describe the same cluster. The piped objects may hold separate but
-    // equal copies of the topology, and later code compares topologies by reference.
+    // Returns one shared topology object for all pipeline inputs that describe the same cluster. Each input may carry its own copy of the
+    // topology. Without a shared object, the copies would count as different clusters, because topologies are compared by reference.
     private EtcdTopology Resolve(EtcdTopology topology, string staging)
     {
         if (_known.Find(k => ReferenceEquals(k.Given, topology) && k.Staging == staging) is { } known)

@@ -13,6 +13,6 @@ public abstract class PlanCommand : ClusterCommand
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
 
-    /// <summary>The plan settings that this cmdlet's parameters specify.</summary>
+    /// <summary>The installation options that the user passed as cmdlet parameters, such as -StaleData.</summary>
     private protected EtcdPlanSettings Settings => new() { StaleData = StaleData };
 }

@@ -26,12 +26,14 @@ public abstract class StepCommand : ClusterCommand
     /// </summary>
     private protected virtual bool ConfirmsPlan => true;
 
-    // Skip the base class's cluster safety checks here. This class runs those checks in ConnectAsync instead, after the user has confirmed
-    // the changes. The checks need SSH connections, and postponing the checks avoids connecting to any host if -WhatIf is set or a required
-    // local file is missing.
+    // Does nothing, because this class postpones the cluster safety checks to ConnectAsync, which runs after the user has confirmed the
+    // changes. The checks need SSH connections. Postponing them means that no host is contacted if -WhatIf is set or a required local file
+    // is missing.
     private protected sealed override Task GuardAsync(ClusterWork cluster, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Connects to the hosts for the first time, and runs the cluster's safety checks (see <see cref="ClusterGuard"/>).</summary>
+    /// <summary>
+    /// Opens the SSH connections to the members' hosts, and runs the cluster's safety checks (see <see cref="ClusterGuard"/>).
+    /// </summary>
     private protected virtual Task ConnectAsync(ClusterWork cluster, CancellationToken cancellationToken)
     {
         foreach (EtcdMember member in cluster.Members)

@@ -23,16 +23,17 @@ namespace EtcdHa.Commands;
 /// SSH user, port and settings as the host that you specified.</para>
 /// <para>If any host is unreachable, the cmdlet reports an error and writes nothing. If the hosts need different SSH settings, write a
 /// topology that contains each host's settings, and pass the topology instead of a single host.</para>
-/// <para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The etcd flags in the manifests can be written
-/// in any syntax. The cmdlet detects the Kubernetes version from the manifests.</para>
+/// <para>The cmdlet supports clusters that were built manually or by kubeadm 1.13 to 1.37. The manifests can write etcd flags in any form,
+/// such as --name=value or --name value. The cmdlet detects the Kubernetes version from the manifests.</para>
 /// <para>If settings on the hosts differ from what EtcdHa would install, the cmdlet lists those settings in a warning but does not change
 /// them. To see the differences again later, run Compare-EtcdCluster. To see how an installation would change the settings, run
 /// Install-EtcdCluster -WhatIf.</para>
 /// <para>The cmdlet writes the topology, the kubeadm configurations and the certificates to the staging folder. The members' private keys
 /// are not saved on the workstation. To query etcd, the cmdlet reads one client key from a host and keeps that key only in memory. The CA
 /// key is copied only if you specify -IncludeCaKey. Without the CA key, you cannot issue certificates.</para>
-/// <para>The cmdlet refuses to import stacked etcd, because kubeadm itself upgrades stacked etcd and renews its certificates. The cmdlet
-/// also refuses a cluster if etcd runs as a systemd service, if etcd does not use TLS, or if a member has never started.</para>
+/// <para>The cmdlet refuses to import stacked etcd (etcd that kubeadm runs on the control plane nodes), because kubeadm itself upgrades
+/// stacked etcd and renews its certificates. The cmdlet also refuses a cluster if etcd runs as a systemd service, if etcd does not use TLS,
+/// or if a member has never started.</para>
 /// <para>With -Refresh, the cmdlet updates an existing topology file and its staging folder from the hosts. Use -Refresh, for example,
 /// after a colleague has renewed certificates, changed the membership, upgraded the cluster or restored a snapshot.</para>
 /// <para>A refresh edits the topology file in place. It replaces the members, cluster ID, initial-cluster-token, versions, extra arguments
@@ -70,15 +71,17 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     private SshConnectionLease? _connections;
     private string _staging = "";
 
-    /// <summary>One host of the cluster, as [user@]host[:port] or an object from New-EtcdSshTarget.</summary>
+    /// <summary>
+    /// The SSH target of any one host of the cluster to import. Specify [user@]host[:port] or an object from New-EtcdSshTarget.
+    /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfHost), ValidateNotNull]
     [ArgumentCompleter(typeof(MemberHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget SshTarget { get; set; } = null!;
 
     /// <summary>
-    /// The topology, or the path of its file, for a cluster whose staging folder is missing or (with -Refresh) outdated. The cmdlet uses
-    /// its SSH settings to reach the hosts.
+    /// The cluster's topology, or the path of its topology file. The cmdlet uses the topology's SSH settings to reach the hosts. Use this
+    /// parameter to re-create a missing staging folder, or together with -Refresh to update an outdated staging folder.
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ParameterSetName = OfTopology)]
     [ValidateNotNull, TopologyTransformation(SharesPosition = true)]
@@ -91,7 +94,8 @@ public sealed class ImportEtcdClusterCommand : AsyncCmdlet
     public SwitchParameter Refresh { get; set; }
 
     /// <summary>
-    /// The staging folder to create. The default is etcd-staging next to the topology file, or in the current location if there is no file.
+    /// The staging folder to create. The default is the folder etcd-staging next to the topology file. If there is no topology file, the
+    /// default is ./etcd-staging.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "etcd-staging")]
     public string? StagingPath { get; set; }

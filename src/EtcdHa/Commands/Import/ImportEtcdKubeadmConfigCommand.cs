@@ -66,7 +66,8 @@ public sealed class ImportEtcdKubeadmConfigCommand : PSCmdlet
         bool literal = ParameterSetName == ByLiteralPath;
         foreach (string path in literal ? LiteralPath : Path)
         {
-            // A missing file is a terminating error, because continuing could produce a topology that lacks a member.
+            // Stop with a terminating error if a kubeadm configuration file does not exist. Continuing without the file could produce a
+            // topology that lacks a member.
             this.Require(path, () => _files.AddRange(FilePaths.Existing(this, path, literal)));
         }
     }

@@ -8,11 +8,12 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cmdlet returns one row for each difference. If there are no differences, it returns nothing. The cmdlet changes
 /// nothing.</para>
-/// <para>On each host, the cmdlet checks the files that the kubeadm HA etcd guide installs, including their owners and modes. For each
-/// certificate, it checks the names, the issuing CA, the expiration date and the private key. For the kubelet, it checks the systemd unit,
-/// the drop-in and the configuration file. For etcd, it checks the image and flags in the manifest, and the flags of the running process.
-/// It also looks for other files in the manifest folder.</para>
-/// <para>The cmdlet checks that all hosts have the same etcd image digest, if crictl, ctr, podman or docker can report the digest.</para>
+/// <para>On each host, the cmdlet checks the files that an installation creates, including their owners and modes. For each certificate, it
+/// checks the names, the issuing CA, the expiration date and the private key. For the kubelet, it checks the systemd unit, the drop-in and
+/// the configuration file. For etcd, it checks the image and flags in the manifest, and the flags of the running process. It also looks for
+/// unexpected files in the static pod manifest folder.</para>
+/// <para>If crictl, ctr, podman or docker can report the digest of the etcd image, the cmdlet checks that all hosts have the same
+/// digest.</para>
 /// <para>The cmdlet also checks the files in the staging folder. If there is no staging folder, the cmdlet verifies the hosts' certificates
 /// against the CA certificate on the hosts.</para>
 /// <para>The cmdlet compares the member names, peer URLs and cluster ID of the running cluster with the topology. To query etcd, it uses
@@ -45,7 +46,10 @@ public sealed class CompareEtcdClusterCommand : PlanCommand
 
     private bool _isSame = true;
 
-    /// <summary>Returns one Boolean instead of rows. It is $true if every host was inspected and nothing differs.</summary>
+    /// <summary>
+    /// Makes the cmdlet return a single Boolean instead of a list of differences. The value is $true if every host was inspected and no
+    /// difference from the topology was found.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 

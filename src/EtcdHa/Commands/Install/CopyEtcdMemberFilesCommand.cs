@@ -16,9 +16,9 @@ namespace EtcdHa.Commands;
 /// <para>The CA key is copied to at most one member. The topology's caKeyHost setting names that member. If caKeyHost is not set and the
 /// cluster is new, the key is copied to the first member, and caKeyHost is set to that member. If caKeyHost is not set and the cluster
 /// already exists, no host gets the key.</para>
-/// <para>If a host already has a different CA than the staging folder, the cmdlet refuses to change that host unless you specify
-/// -ReplaceCa. If etcd on the host is running with the different CA, the cmdlet refuses even with -ReplaceCa, because the members would no
-/// longer trust each other.</para>
+/// <para>If the CA on a host differs from the CA in the staging folder, the cmdlet refuses to change that host unless you specify
+/// -ReplaceCa. If a running etcd still uses the host's CA, the cmdlet refuses even with -ReplaceCa, because the members would no longer
+/// trust each other.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>

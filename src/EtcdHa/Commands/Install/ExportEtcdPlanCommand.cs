@@ -24,7 +24,7 @@ public sealed class ExportEtcdPlanCommand : PSCmdlet
     [Parameter(Mandatory = true, ValueFromPipeline = true), ValidateNotNull]
     public EtcdPlan Plan { get; set; } = null!;
 
-    /// <summary>The path of the file. Wildcards are not expanded.</summary>
+    /// <summary>The path of the JSON file to save the plan to. Wildcards are not expanded.</summary>
     [Parameter(Mandatory = true, Position = 0), Alias("LiteralPath"), ValidateNotNullOrEmpty]
     public string Path { get; set; } = "";
 
@@ -32,7 +32,7 @@ public sealed class ExportEtcdPlanCommand : PSCmdlet
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>Writes an object for the saved plan file to the pipeline.</summary>
+    /// <summary>Returns a FileInfo object for the saved plan file.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 

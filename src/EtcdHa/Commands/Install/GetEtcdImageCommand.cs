@@ -55,8 +55,8 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     public EtcdTopology? Topology { get; set; }
 
     /// <summary>
-    /// The Kubernetes versions (vX.Y.Z). The default is the newest version that was verified against kubeadm. With -From, the default is
-    /// the version of kubeadm on that host.
+    /// The Kubernetes versions (vX.Y.Z) to get the images for. The default is the newest Kubernetes version for which EtcdHa's output has
+    /// been compared with kubeadm's output. With -From, the default is the version of kubeadm on the specified host.
     /// </summary>
     [Parameter(Position = 0, ParameterSetName = ByVersion)]
     [Parameter(ParameterSetName = ByHost)]
@@ -72,8 +72,8 @@ public sealed class GetEtcdImageCommand : AsyncCmdlet
     public EtcdSshTarget From { get; set; } = null!;
 
     /// <summary>
-    /// The image repository, like kubeadm's --image-repository. An etcd repository in the topology takes precedence. The default is
-    /// kubeadm's repository for the Kubernetes version.
+    /// The registry path to take the images from, like kubeadm's --image-repository. If the topology specifies an image repository, the
+    /// etcd image uses the topology's repository instead. The default is kubeadm's default repository for the Kubernetes version.
     /// </summary>
     [Parameter(ParameterSetName = ByTopology), Parameter(ParameterSetName = ByVersion)]
     [ValidateNotNullOrEmpty, PSDefaultValue(Help = "registry.k8s.io, or k8s.gcr.io for Kubernetes versions before 1.25")]

@@ -36,9 +36,9 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     /// <summary>
     /// Specifies what to do if a host has no etcd member installed, but still has etcd data from an earlier installation. With Refuse (the
     /// default), the cmdlet reports an error that says which member and cluster the data belongs to. With MoveAside, the cmdlet adds a time
-    /// stamp to the name of the data directory. With Adopt, the member uses the data if the data has this member's ID and this cluster's
-    /// ID. This parameter is ignored if the data belongs to this member and was created with this cluster's unique initial-cluster-token.
-    /// Such data is always used. No data is ever deleted.
+    /// stamp to the name of the data directory. With Adopt, the new member uses the data if the member ID and cluster ID in the data match
+    /// the topology. There is one exception: if the IDs match and the topology has a unique initial-cluster-token, the member uses the data
+    /// regardless of this parameter. Data is never deleted.
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
@@ -66,8 +66,8 @@ public sealed class InstallEtcdClusterCommand : ProcedureCommand
     public SwitchParameter DisableBootstrap { get; set; }
 
     /// <summary>
-    /// Continues even if the cluster loses its quorum, for example because it has a single member. The cmdlet first waits for temporary
-    /// problems to clear.
+    /// Continues even if restarting a member makes the cluster lose its quorum, as in a single-member cluster. Even with this switch, the
+    /// cmdlet first waits for temporary health problems to clear.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }

@@ -11,8 +11,8 @@ namespace EtcdHa.Commands;
 /// kubeadm HA etcd guide shows. The same topology always produces the same file. A file that is up to date is not changed.</para>
 /// <para>The cmdlet also saves the topology as topology.yaml in the staging folder, including etcd's initial-cluster-token. If you did not
 /// specify a token yourself and the staging folder already has one, the cmdlet keeps the folder's token.</para>
-/// <para>The output objects contain the topology with the saved token. Pipe them to the next installation cmdlet, so that it uses the same
-/// token.</para>
+/// <para>Each output object contains the topology, including the saved initial-cluster-token. Pipe the output to the next installation
+/// cmdlet, so that all installation steps use the same token.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>
@@ -30,7 +30,7 @@ namespace EtcdHa.Commands;
 /// <code>$members | New-EtcdTopology -KubernetesVersion v1.20.2 | New-EtcdKubeadmConfig -ClusterConfigurationOnly -StagingPath
 /// ./old-page</code>
 /// <para>Writes configurations with the kubeadm API version v1beta2 and without InitConfiguration. Use this format to compare the output
-/// with files that were created from the old guide.</para>
+/// with files that someone created by following an older version of that guide.</para>
 /// </example>
 [Cmdlet(VerbsCommon.New, "EtcdKubeadmConfig", SupportsShouldProcess = true)]
 [OutputType(typeof(EtcdKubeadmConfig))]

@@ -9,13 +9,13 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>The cmdlet reads the metrics over SSH, because etcd exposes them only on each host's loopback address
 /// (http://127.0.0.1:2381/metrics). The cmdlet changes nothing.</para>
-/// <para>The disk latency limits come from the etcd FAQ and apply to the 99th percentile. Syncing a log entry (WalFsync) may take 10 ms.
-/// Committing a database batch (BackendCommit) may take 25 ms. A slower disk causes leader changes. If a member exceeds these limits, give
-/// etcd a faster, dedicated disk.</para>
-/// <para>The remaining limits come from etcd's Prometheus alert rules (contrib/mixin). A round trip to another member (PeerRoundTrip) may
-/// take 150 ms. The limits per 15 minutes are 4 leader changes and 5 failed writes. The limit for the database size (DatabaseSize) is 95%
-/// of the database quota. To shrink the database, see Optimize-EtcdDatabase. The numbers of pending writes and slow requests have no limit,
-/// but they should not grow over time.</para>
+/// <para>The disk latency limits come from the etcd FAQ and apply to the 99th percentile. The limit for syncing a log entry (WalFsync) is
+/// 10 ms. The limit for committing a database batch (BackendCommit) is 25 ms. A slower disk causes leader changes. If a member exceeds
+/// these limits, give etcd a faster, dedicated disk.</para>
+/// <para>The remaining limits come from etcd's Prometheus alert rules (contrib/mixin). The limit for a round trip to another member
+/// (PeerRoundTrip) is 150 ms. In 15 minutes, at most 4 leader changes and 5 failed writes are acceptable. The limit for the database size
+/// (DatabaseSize) is 95% of the database quota. To shrink the database, see Optimize-EtcdDatabase. Pending writes and slow requests have no
+/// limit, but their counts should not grow over time.</para>
 /// <para>By default, events such as leader changes are counted from the time when etcd started, and are shown as an average per 15 minutes.
 /// To measure the current performance instead, specify a measuring period with -Interval.</para>
 /// <para>See about_EtcdHa_CheckHealth.</para>
@@ -35,8 +35,8 @@ namespace EtcdHa.Commands;
 public sealed class MeasureEtcdClusterCommand : ClusterCommand
 {
     /// <summary>
-    /// How long to measure. By default, the values cover the time since etcd started. Specify a duration such as 90s or 5m, or a number of
-    /// seconds.
+    /// How long to measure etcd's performance. Specify a duration such as 90s or 5m, or a number of seconds. By default, the reported
+    /// metrics cover the whole time since etcd started.
     /// </summary>
     [Parameter, Duration(0, 86400)]
     public TimeSpan Interval { get; set; }

@@ -39,11 +39,11 @@ namespace EtcdHa.Commands;
 [OutputType(typeof(EtcdOperation))]
 public sealed class OptimizeEtcdDatabaseCommand : ProcedureCommand
 {
-    /// <summary>The minimum percentage of free space in a database for it to be defragmented.</summary>
+    /// <summary>The percentage of a member's database that must be free space before the cmdlet defragments the database.</summary>
     [Parameter, ValidateRange(0, 100)]
     public int MinimumFreePercent { get; set; } = 45;
 
-    /// <summary>The minimum free space in a database, in bytes, for it to be defragmented.</summary>
+    /// <summary>The free space, in bytes, that a member's database must have before the cmdlet defragments the database.</summary>
     [Parameter, ValidateRange(0, long.MaxValue)]
     public long MinimumFree { get; set; } = 100L << 20;
 

@@ -33,8 +33,7 @@ public sealed class RestartEtcdMemberCommand : ProcedureCommand
 {
     /// <summary>
     /// Restarts a member even if the cluster loses its quorum while the member is down. For example, a single-member cluster always loses
-    /// its quorum during a restart. If the cluster has a temporary problem, the cmdlet still waits for that problem to clear before the
-    /// restart.
+    /// its quorum during a restart. Even with this switch, the cmdlet first waits for any temporary problem in the cluster to clear.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }

@@ -54,9 +54,7 @@ public sealed class AddEtcdMemberCommand : MembershipCommand
     [Parameter, Duration(1, 86400)]
     public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(600);
 
-    /// <summary>
-    /// This cmdlet has no -Member parameter, because it works on the whole cluster. This override hides the inherited parameter.
-    /// </summary>
+    /// <summary>Removes the inherited -Member parameter, because this cmdlet works on the whole cluster.</summary>
     public override string[]? Member { get; set; }
 
     private protected override string Activity => "Adding a member";

@@ -6,8 +6,11 @@ namespace EtcdHa.Commands;
 /// <summary>The base class of cmdlets that change the membership of a running cluster, one member at a time.</summary>
 public abstract class MembershipCommand : ProcedureCommand
 {
-    /// <summary>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See
-    /// Install-EtcdCluster. Nothing is deleted.</summary>
+    /// <summary>
+    /// Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside
+    /// renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For
+    /// details, see Install-EtcdCluster.
+    /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
 

@@ -12,8 +12,8 @@ namespace EtcdHa.Commands;
 /// <para>Use this cmdlet if a host was reinstalled, if a member did not finish joining the cluster, or if a data directory was wiped or
 /// damaged. With a wiped or damaged data directory, the etcd log shows "has already been bootstrapped" or "tocommit … is out of range". If
 /// a member is down but still has its data, start the member instead of repairing it.</para>
-/// <para>The cmdlet repairs a healthy member only if the member's data differs from the data that a majority of the members have (see
-/// Compare-EtcdData). After such a repair, the cmdlet clears etcd's Corrupt alarm.</para>
+/// <para>The cmdlet refuses to repair a healthy member, unless that member's data differs from the data of the majority (see
+/// Compare-EtcdData). After repairing a member with differing data, the cmdlet clears etcd's Corrupt alarm.</para>
 /// <para>Before the repair, the cmdlet runs the checks of Test-EtcdHost and saves a verified etcd snapshot in the staging folder. The
 /// snapshot contains every secret of the cluster. If the snapshot cannot be saved, the cmdlet stops without changing anything. To repair
 /// without a snapshot, specify -SkipSnapshot. To resume an interrupted repair, run the same command on any workstation that has the staging
@@ -22,8 +22,8 @@ namespace EtcdHa.Commands;
 /// must be available. If the old host is reachable, the cmdlet uninstalls the member from that host, as Remove-EtcdMember does. The member
 /// keeps its name and its etcd arguments. If the member has a DNS name, it keeps that name too, and the name must resolve to the new
 /// host.</para>
-/// <para>The Topology property of the returned object contains the new topology. Afterwards, run Update-EtcdExternalConfig to update the
-/// etcd endpoints of the API servers.</para>
+/// <para>After you move a member with -Address, run Update-EtcdExternalConfig to update the etcd endpoints of the API servers. The updated
+/// topology is in the Topology property of the object that this cmdlet returns.</para>
 /// <para>The cmdlet returns one EtcdOperation object. Its Details property contains one EtcdMembershipChange. If the operation fails, the
 /// cmdlet reports a terminating error. See about_EtcdHa_Operations.</para>
 /// <para>See about_EtcdHa_ReplaceHost.</para>
@@ -47,7 +47,7 @@ public sealed class RepairEtcdMemberCommand : MembershipCommand
     public string? Address { get; set; }
 
     /// <summary>The new SSH target of the member's host, as [user@]host[:port] or an object from New-EtcdSshTarget.</summary>
-    [Parameter, ValidateNotNull, PSDefaultValue(Help = "the current SSH settings, with the new address if one is given")]
+    [Parameter, ValidateNotNull, PSDefaultValue(Help = "the member's current SSH settings, with the address from -Address if specified")]
     [ArgumentCompleter(typeof(SshHostCompleter))]
     [MadeBy(typeof(NewEtcdSshTargetCommand))]
     public EtcdSshTarget? SshTarget { get; set; }

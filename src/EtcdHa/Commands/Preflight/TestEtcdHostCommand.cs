@@ -63,9 +63,9 @@ public sealed class TestEtcdHostCommand : SshCommand
     public EtcdManifestGenerator Generator { get; set; } = EtcdManifestGenerator.Native;
 
     /// <summary>
-    /// The -StaleData value that you intend to pass to Install-EtcdCluster. That value decides what happens to etcd data that an earlier
-    /// member left on a host. With MoveAside or Adopt, this cmdlet does not report an error for data that the installation would move aside
-    /// or adopt.
+    /// The -StaleData value that you intend to pass to Install-EtcdCluster. That parameter decides what happens to old etcd data that an
+    /// earlier member left on a host. If you specify MoveAside or Adopt, Test-EtcdHost does not report an error for old data that the
+    /// installation would rename (MoveAside) or reuse (Adopt).
     /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }

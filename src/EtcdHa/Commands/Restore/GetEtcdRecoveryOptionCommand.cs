@@ -28,7 +28,9 @@ public sealed class GetEtcdRecoveryOptionCommand : ClusterCommand
 {
     private string[] _files = [];
 
-    /// <summary>The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Other files are ignored.</summary>
+    /// <summary>
+    /// The paths of snapshots, or of folders that contain snapshots. Wildcards are allowed. Files that are not snapshots are ignored.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, SupportsWildcards]
     public string[] BackupPath { get; set; } = [];
 

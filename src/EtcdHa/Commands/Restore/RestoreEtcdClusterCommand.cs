@@ -97,15 +97,15 @@ public sealed class RestoreEtcdClusterCommand : WholeClusterCommand
     public SwitchParameter SkipHashCheck { get; set; }
 
     /// <summary>
-    /// Accepts a snapshot or a staging folder that belongs to another cluster. A snapshot counts as belonging to another cluster if the
-    /// snapshot and the topology have no member address in common.
+    /// Accepts a snapshot or a staging folder that belongs to another cluster. The cmdlet assumes that a snapshot belongs to another
+    /// cluster if none of the member addresses in the snapshot appears in the topology.
     /// </summary>
     [Parameter(ParameterSetName = OfSnapshot), Parameter(ParameterSetName = OfBackup)]
     public SwitchParameter AllowForeignSnapshot { get; set; }
 
     /// <summary>
-    /// Continues even if the restore tool in the etcd image is too old to raise the revision number of the restored data. Use this switch
-    /// only for a cluster that Kubernetes does not use.
+    /// Continues even if the restore tool in the etcd image is too old to raise the etcd revision of the restored data. Clients may then
+    /// see the revision decrease, so use this switch only if Kubernetes does not use the cluster.
     /// </summary>
     [Parameter]
     public SwitchParameter AllowOldRevision { get; set; }

@@ -12,10 +12,11 @@ namespace EtcdHa.Commands;
 /// <remarks>
 /// <para>etcd derives each member ID from the member's peer URLs and the initial-cluster-token. It derives the cluster ID from the member
 /// IDs. You can compare the computed IDs with the IDs that etcdctl, the etcd logs and Test-EtcdClusterHealth show.</para>
-/// <para>A cluster keeps the ID that it got at bootstrap. The ID of a member that was added after bootstrap cannot be computed.</para>
-/// <para>You can pipe in a topology or specify a topology file. By default, the cmdlet reads the topology from the staging folder. If the
-/// topology has no initial-cluster-token yet, the cmdlet uses the token in the staging folder. If that folder has no token either, the
-/// cmdlet cannot compute the IDs. You can pipe the output to any cmdlet that takes a topology.</para>
+/// <para>The cluster ID is fixed when the cluster is bootstrapped, and does not change when members are added or removed. The cmdlet cannot
+/// compute the ID of a member that was added after bootstrap.</para>
+/// <para>You can pipe in a topology or specify a topology file. If you do neither, the cmdlet reads the topology from the staging folder.
+/// If the topology has no initial-cluster-token yet, the cmdlet uses the token in the staging folder. If that folder has no token either,
+/// the cmdlet cannot compute the IDs. You can pipe the output to any cmdlet that takes a topology.</para>
 /// </remarks>
 /// <example>
 /// <summary>Get the IDs of the cluster in the default staging folder</summary>

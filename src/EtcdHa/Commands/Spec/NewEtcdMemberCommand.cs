@@ -37,7 +37,10 @@ public sealed class NewEtcdMemberCommand : PSCmdlet
     [Parameter(ValueFromPipeline = true, DontShow = true)]
     public PSObject? InputObject { get; set; }
 
-    /// <summary>The name of the member and its node: a lowercase RFC 1123 subdomain, such as infra0.</summary>
+    /// <summary>
+    /// The name of the etcd member, such as infra0. The name is also used as kubeadm's node name, so it must be a valid lowercase DNS name
+    /// (RFC 1123 subdomain).
+    /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty]
     public string Name { get; set; } = "";
 

@@ -56,8 +56,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public string? Name { get; set; }
 
     /// <summary>
-    /// The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest version that was
-    /// verified against kubeadm.
+    /// The Kubernetes version (vX.Y.Z), which determines the etcd image, flags and manifest. The default is the newest Kubernetes version
+    /// for which EtcdHa's generated files were compared with kubeadm's.
     /// </summary>
     [Parameter]
     [ArgumentCompleter(typeof(KubernetesVersionCompleter))]
@@ -126,7 +126,7 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     [Parameter]
     public SwitchParameter ExcludeCaKey { get; set; }
 
-    /// <summary>Makes every command reach etcd's ports through the SSH connection of each host.</summary>
+    /// <summary>Makes all cmdlets connect to etcd's ports through an SSH tunnel to each member's host, instead of directly.</summary>
     [Parameter]
     public SwitchParameter ThroughSsh { get; set; }
 
@@ -142,18 +142,20 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public string? ConfigPath { get; set; }
 
     /// <summary>
-    /// Specifies how the kubelet is configured. The values Flags113, Flags115 and Flags123 write command-line flags to the systemd drop-in.
-    /// They use the flags for Kubernetes 1.13, 1.15 and 1.23, respectively. The value ConfigFile writes a KubeletConfiguration file, which
-    /// is the format for Kubernetes 1.27 and later. With Auto (the default), the kubelet version on the host determines the format.
+    /// Specifies the format of the kubelet's configuration. With Auto (the default), the kubelet version on the host determines the format.
+    /// With ConfigFile, EtcdHa writes a KubeletConfiguration file, as for Kubernetes 1.27 and later. With Flags113, Flags115 or Flags123,
+    /// EtcdHa writes the kubelet flags of Kubernetes 1.13, 1.15 or 1.23 to the systemd drop-in.
     /// </summary>
     [Parameter]
     public EtcdKubeletGeneration Generation { get; set; }
 
-    /// <summary>The kubelet's cgroup driver, systemd or cgroupfs. It must match the container runtime.</summary>
+    /// <summary>The kubelet's cgroup driver: systemd or cgroupfs. The container runtime must use the same driver.</summary>
     [Parameter, ValidateSet("systemd", "cgroupfs"), PSDefaultValue(Help = "detected on the host")]
     public string? CgroupDriver { get; set; }
 
-    /// <summary>The socket of the container runtime, unix://…. Needed only if a host has several runtimes.</summary>
+    /// <summary>
+    /// The socket of the container runtime, as a unix:// URL. You need this parameter only if a host has several container runtimes.
+    /// </summary>
     [Parameter, ValidateNotNullOrEmpty, PSDefaultValue(Help = "detected on the host")]
     [ArgumentCompleter(typeof(RuntimeEndpointCompleter))]
     public string? ContainerRuntimeEndpoint { get; set; }
@@ -179,8 +181,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public EtcdNameValue[] ExtraArg { get; set; } = [];
 
     /// <summary>
-    /// Extra environment variables for the etcd container. Use NAME=value, @{ NAME = value }, or @{ Name = 'POD_IP'; FieldPath =
-    /// 'status.podIP' } for a pod field. Requires the kubeadm API v1beta4.
+    /// Extra environment variables for the etcd container. Specify each variable as NAME=value or @{ NAME = value }. To take the value from
+    /// a pod field, use the form @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }. Requires the kubeadm API v1beta4.
     /// </summary>
     [Parameter, EtcdVariableTransformation]
     public EtcdEnvironmentVariable[] ExtraEnv { get; set; } = [];
@@ -235,14 +237,15 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public string[]? IdentityFile { get; set; }
 
     /// <summary>
-    /// The OpenSSH user certificate files. A certificate named after its key, with the suffix -cert.pub, is tried automatically.
+    /// The OpenSSH user certificate files. You do not need to list a certificate that is stored next to its private key as
+    /// KEYFILE-cert.pub, because such a certificate is tried automatically.
     /// </summary>
     [Parameter(DontShow = true), ValidateNotNullOrEmpty]
     public string[]? CertificateFile { get; set; }
 
     /// <summary>
-    /// Tries only the keys of the identity files and certificates, not every key in the SSH agent. Use this for hosts that disconnect after
-    /// a few failed keys.
+    /// Logs in only with the configured identity files and SSH certificates, instead of trying every key in the SSH agent. Use this switch
+    /// for hosts that disconnect after a few rejected keys.
     /// </summary>
     [Parameter(DontShow = true)]
     public SwitchParameter IdentitiesOnly { get; set; }
@@ -296,8 +299,8 @@ public sealed class NewEtcdTopologyCommand : PSCmdlet
     public EtcdSshTarget[]? JumpHost { get; set; }
 
     /// <summary>
-    /// Also offers SHA-1, CBC and 3DES, with the lowest priority, for hosts that support nothing stronger. A warning appears if a weak
-    /// algorithm is negotiated.
+    /// Allows the weak SSH algorithms SHA-1, CBC and 3DES, for hosts that support nothing stronger. These algorithms are offered with the
+    /// lowest priority. A warning appears if a connection uses one of them.
     /// </summary>
     [Parameter(DontShow = true)]
     public SwitchParameter AllowWeakAlgorithms { get; set; }

@@ -3,7 +3,9 @@ using EtcdHa.Core.Staging;
 
 namespace EtcdHa.Commands;
 
-/// <summary>Initializes the staging folder, for cmdlets that can run before the folder exists.</summary>
+/// <summary>
+/// Creates the staging folder and saves the topology in it. Used by cmdlets that can run before the staging folder exists.
+/// </summary>
 internal static class StagedWork
 {
     /// <summary>

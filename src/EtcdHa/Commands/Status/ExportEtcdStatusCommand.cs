@@ -66,7 +66,7 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
     [Parameter, Alias("LiteralPath"), ValidateNotNullOrEmpty, PSDefaultValue(Help = "none")]
     public string? Path { get; set; }
 
-    /// <summary>Returns an object for the file that the cmdlet wrote.</summary>
+    /// <summary>Returns a FileInfo object for the file that the cmdlet wrote.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
@@ -79,8 +79,8 @@ public sealed class ExportEtcdStatusCommand : PSCmdlet
         (string text, int exitCode) = StatusReport.For(Format, _clusters);
         if (Path is null)
         {
-            // Return the status as a plain string instead of a custom type, because PowerShell's formatting would wrap the long lines of a
-            // custom type.
+            // Output the status text as a plain string with an added ExitCode property. A custom type is not used, because PowerShell would
+            // wrap long lines when it displays such an object.
             var output = new PSObject(text);
             output.Properties.Add(new PSNoteProperty("ExitCode", exitCode));
             WriteObject(output);

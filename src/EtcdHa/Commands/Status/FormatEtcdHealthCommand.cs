@@ -16,8 +16,8 @@ namespace EtcdHa.Commands;
 /// contains the exit code. A cmdlet cannot set $LASTEXITCODE, so your script must read ExitCode instead.</para>
 /// <para>The ErrorLines property contains the lines that etcdctl writes to standard error. With -Style V3, these are the lines for
 /// unhealthy endpoints and the final error line. The OutputLines property contains the lines that etcdctl writes to standard output.</para>
-/// <para>The reason for a failure can be more detailed than in etcdctl's output. With -Style V3, endpoints are listed in the order of the
-/// members in the topology. If the cmdlet receives no input, it reports the cluster as unhealthy.</para>
+/// <para>For an unhealthy endpoint, the cmdlet can give a more detailed reason than etcdctl does. With -Style V3, the endpoints are listed
+/// in the same order as the members in the topology. If the cmdlet receives no input, it reports the cluster as unhealthy.</para>
 /// </remarks>
 /// <example>
 /// <summary>Print the health in the format of etcdctl cluster-health</summary>

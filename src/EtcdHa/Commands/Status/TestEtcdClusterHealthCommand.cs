@@ -20,19 +20,19 @@ namespace EtcdHa.Commands;
 /// on one member makes every endpoint unhealthy.</para>
 /// <para>To see the same columns as in 'etcdctl endpoint status', pipe the rows to Format-Table -View Status. That view shows the IDs, the
 /// Raft term and index, and the database size.</para>
-/// <para>The cmdlet works with every etcd 3 version. etcd 3.6 also reports the database quota and the storage version. If a server does not
-/// support alarms, its row shows no alarms.</para>
+/// <para>The cmdlet works with every etcd 3 version. For etcd 3.6, each row also shows the database quota and the storage version. If an
+/// etcd version does not support alarms, the row shows no alarms.</para>
 /// <para>By default, the cmdlet authenticates with the healthcheck-client certificate in the staging folder. To use the API server's client
 /// certificate instead, specify -Client ApiServer. You can also specify your own certificate files.</para>
 /// <para>Use -ThroughSsh if the workstation cannot reach port 2379. Use -From to test the connections from one host, such as a control
 /// plane host, to every member. Both parameters use SSH, and neither opens a listening port on the workstation. The time for the SSH login
-/// counts toward -CommandTimeout. If the login exceeds that timeout and you specified -Wait, the login continues during the next health
-/// check attempt.</para>
+/// counts toward -CommandTimeout. With -Wait, an SSH login that exceeds -CommandTimeout is not aborted. The next health check attempt
+/// continues to wait for the same login.</para>
 /// <para>The cmdlet compares each member's cluster ID with the ID that Get-EtcdMemberIdentity computes from the topology. If the IDs
 /// differ, the cmdlet writes a warning, but the endpoint still counts as healthy. The likely causes are that the member has data from an
 /// older cluster, or that members were removed after the cluster was created.</para>
-/// <para>etcd reports its IDs only while its cluster has a leader. A single member that is left over from an older, larger cluster cannot
-/// elect a leader. The row of such a member therefore shows no IDs.</para>
+/// <para>A member reports its member ID and cluster ID only while its cluster has a leader. For example, a single member that is left over
+/// from an older, larger cluster cannot elect a leader, so its row shows neither ID.</para>
 /// <para>A learner is a non-voting member that is still copying the cluster's data. A learner counts as healthy while it follows a leader.
 /// The Role column shows how far the learner has caught up.</para>
 /// <para>The cmdlet also warns if a server certificate expires within 30 days. The CertificateNotAfter property of each row has the expiry
@@ -72,7 +72,9 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
     private (string? Ca, string? Certificate, string? Key) _files;
     private bool _waits;
 
-    /// <summary>Returns one Boolean instead of rows. It is $true if every endpoint is healthy.</summary>
+    /// <summary>
+    /// Makes the cmdlet return a single Boolean instead of one result per endpoint. The value is $true if every endpoint is healthy.
+    /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = OneBoolean)]
     public SwitchParameter Quiet { get; set; }
 
@@ -222,8 +224,8 @@ public sealed class TestEtcdClusterHealthCommand : SshCommand
             : From;
 
     // Adds a warning to each health result that reports an unexpected cluster ID. The expected ID is computed from the topology and its
-    // initial-cluster-token. If EtcdHa generated that token, the cluster's real token is stored in the staging folder. Without a staging
-    // folder, the expected ID is then unknown, so no warnings are added.
+    // initial-cluster-token. A token that EtcdHa generated must be read from the staging folder. If the token was generated and the cmdlet
+    // uses no staging folder, the expected ID is unknown, and no warnings are added.
     private EtcdEndpointHealth[] Explained(EtcdEndpointHealth[] rows)
         => Staging == StagingUse.None && rows.Any(row => row.Topology!.IsTokenGenerated)
             ? rows

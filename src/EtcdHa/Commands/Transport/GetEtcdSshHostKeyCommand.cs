@@ -19,13 +19,14 @@ namespace EtcdHa.Commands;
 /// just one host key. Before you add such a line, ask the CA's owner for the CA's fingerprint and compare it with CaFingerprint.</para>
 /// <para>The keys are received over the network and are not verified. Before you add a key to known_hosts, run 'ssh-keygen -lf
 /// /etc/ssh/ssh_host_ed25519_key.pub' on the host's console and compare the fingerprints.</para>
-/// <para>The cmdlet opens a separate connection for each key. sshd 9.8 and later temporarily blocks clients that often connect without
-/// logging in (PerSourcePenalties). If you have run the cmdlet several times in a row, wait a minute before you connect again.</para>
+/// <para>The cmdlet opens a separate connection for each key. Since OpenSSH 9.8, sshd temporarily blocks a client that repeatedly connects
+/// without logging in (PerSourcePenalties). If you have run the cmdlet several times in a row, wait a minute before you connect
+/// again.</para>
 /// <para>If the connection goes through jump hosts, the cmdlet verifies their host keys and logs in to them. It does not log in to the
 /// target host.</para>
-/// <para>Connection settings are taken from these sources, in order of precedence: the SSH target, the topology, and ~/.ssh/config. If the
-/// connection settings pin a host key fingerprint, the cmdlet does not read known_hosts. It then reports the key with that fingerprint as
-/// Known.</para>
+/// <para>The cmdlet takes its SSH settings from these sources, in order of precedence: the SSH target, the topology, and ~/.ssh/config. If
+/// those settings pin a host key fingerprint, the cmdlet does not read known_hosts. Instead, it reports the key with the pinned fingerprint
+/// as Known.</para>
 /// <para>See about_EtcdHa_Install.</para>
 /// </remarks>
 /// <example>

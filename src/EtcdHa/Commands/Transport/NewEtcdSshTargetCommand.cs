@@ -51,8 +51,8 @@ namespace EtcdHa.Commands;
 public sealed class NewEtcdSshTargetCommand : PSCmdlet
 {
     /// <summary>
-    /// The IP address or DNS name of the host, or a Host alias from ~/.ssh/config. The form user@host:port is also accepted; -UserName and
-    /// -Port take precedence over it.
+    /// The IP address or DNS name of the host, or a Host alias from ~/.ssh/config. You can also specify user@host:port. In that case,
+    /// -UserName and -Port override the user and the port in that string.
     /// </summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("ComputerName")]
@@ -61,14 +61,15 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     public string[] HostName { get; set; } = [];
 
     /// <summary>
-    /// The SSH port, from 1 to 65535. The default comes from the topology, then the SSH configuration, and is otherwise 22.
+    /// The SSH port, from 1 to 65535. If you omit this parameter, the port is taken from the topology or else from the OpenSSH
+    /// configuration file. If neither sets a port, port 22 is used.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateRange(1, 65535), PSDefaultValue(Help = "22")]
     public int? Port { get; set; }
 
     /// <summary>
-    /// The user to log in as: root, or a user who can use sudo. The default comes from the topology, then the SSH configuration, and is
-    /// otherwise the current user.
+    /// The user to log in as: root, or a user who can use sudo. If you omit this parameter, the user is taken from the topology or else
+    /// from the OpenSSH configuration file. If neither sets a user, the name of the current local user is used.
     /// </summary>
     [Parameter(ValueFromPipelineByPropertyName = true), ValidateNotNullOrEmpty]
     public string? UserName { get; set; }
@@ -79,14 +80,15 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     public string[]? IdentityFile { get; set; }
 
     /// <summary>
-    /// The OpenSSH user certificate files. A certificate named after its key, with the suffix -cert.pub, is tried automatically.
+    /// The OpenSSH user certificate files. You do not need to list a certificate that is stored next to its private key as
+    /// KEYFILE-cert.pub, because such a certificate is tried automatically.
     /// </summary>
     [Parameter, ValidateNotNullOrEmpty]
     public string[]? CertificateFile { get; set; }
 
     /// <summary>
-    /// Tries only the keys of the identity files and certificates, not every key in the SSH agent. Use this for hosts that disconnect after
-    /// a few failed keys.
+    /// Logs in only with the configured identity files and SSH certificates, instead of trying every key in the SSH agent. Use this switch
+    /// for hosts that disconnect after a few rejected keys.
     /// </summary>
     [Parameter]
     public SwitchParameter IdentitiesOnly { get; set; }
@@ -108,7 +110,10 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     [Parameter, PSDefaultValue(Help = "Strict")]
     public EtcdHostKeyPolicy? HostKeyPolicy { get; set; }
 
-    /// <summary>The host key's fingerprint, SHA256:…, as ssh-keygen -lf prints it. Implies the policy Pinned.</summary>
+    /// <summary>
+    /// The fingerprint that the host key must have, in the format that ssh-keygen -lf prints (SHA256:…). This parameter sets the host key
+    /// policy to Pinned.
+    /// </summary>
     [Parameter, ValidatePattern("^SHA256:[A-Za-z0-9+/]{43}=?$")]
     public string? HostKeyFingerprint { get; set; }
 
@@ -152,8 +157,8 @@ public sealed class NewEtcdSshTargetCommand : PSCmdlet
     public SwitchParameter AllowWeakAlgorithms { get; set; }
 
     /// <summary>
-    /// The user name and password to log in with. The password is tried once, after the keys. It is also used for sudo, unless you specify
-    /// -SudoPassword.
+    /// The user name and password for the SSH login. The SSH keys are tried first, and the password is then tried once. The password is
+    /// also used for sudo, unless you specify -SudoPassword.
     /// </summary>
     [Parameter, Credential]
     public PSCredential? Credential { get; set; }

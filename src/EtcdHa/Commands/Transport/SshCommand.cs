@@ -34,7 +34,7 @@ public abstract class SshCommand : MemberCommand
     /// <summary>Whether the cmdlet must not change anything. True if the cmdlet is read-only or was called with -WhatIf.</summary>
     private protected bool IsDryRun { get; private set; }
 
-    /// <summary>The resolver for the SSH settings of each host.</summary>
+    /// <summary>Determines the final SSH settings of each host that this cmdlet connects to.</summary>
     private protected SshTargetResolver Targets
         => _targets ??= new SshTargetResolver(SshEnvironment.Current(), SshParameters.Secrets(Credential, SudoPassword, KeyPassphrase));
 

@@ -11,8 +11,8 @@ namespace EtcdHa.Commands;
 internal static class SshParameters
 {
     /// <summary>
-    /// Returns the value of an SSH-related switch parameter, or null if the user did not specify the switch. For null, the corresponding
-    /// SSH setting of the topology applies.
+    /// Returns the value of an SSH-related switch parameter. Returns null if the user did not specify the switch, in which case the
+    /// topology's SSH setting is used instead.
     /// </summary>
     public static bool? Given(PSCmdlet cmdlet, SwitchParameter value, string name) =>
         cmdlet.MyInvocation.BoundParameters.ContainsKey(name) ? value.IsPresent : null;
@@ -42,7 +42,7 @@ internal static class SshParameters
     public static EtcdSshTarget[]? JumpHosts(EtcdSshTarget[]? hosts) =>
         hosts is [{ } only] && only.ToString().Equals("none", StringComparison.OrdinalIgnoreCase) ? [] : hosts;
 
-    /// <summary>Returns the secrets that apply to all hosts of a command.</summary>
+    /// <summary>Combines a cmdlet's SSH credential, sudo password and key passphrase into one object, which applies to all hosts.</summary>
     public static SshSecrets Secrets(PSCredential? credential, SecureString? sudoPassword, SecureString? keyPassphrase) =>
         new(credential?.UserName, credential?.Password, sudoPassword, keyPassphrase);
 

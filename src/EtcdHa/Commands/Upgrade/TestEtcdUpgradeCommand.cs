@@ -49,13 +49,15 @@ public sealed class TestEtcdUpgradeCommand : ClusterCommand
     public string? KubernetesVersion { get; set; }
 
     /// <summary>
-    /// Checks a downgrade: allows the target to be one etcd minor version older than the current version, like Update-EtcdCluster
-    /// -Downgrade.
+    /// Checks whether the cluster is ready for a downgrade (Update-EtcdCluster -Downgrade). With this switch, the target etcd version may
+    /// be one minor version older than the current etcd version.
     /// </summary>
     [Parameter]
     public SwitchParameter Downgrade { get; set; }
 
-    /// <summary>Returns one Boolean instead of rows. It is $true if no check found an error.</summary>
+    /// <summary>
+    /// Makes the cmdlet return a single Boolean instead of one result per check. The value is $true if no check found an error.
+    /// </summary>
     [Parameter]
     public SwitchParameter Quiet { get; set; }
 

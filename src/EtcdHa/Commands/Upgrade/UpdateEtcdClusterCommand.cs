@@ -98,10 +98,9 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     public SwitchParameter HoldLast { get; set; }
 
     /// <summary>
-    /// Rolls back an unfinished upgrade or downgrade. A rollback is possible while at least one member still runs the original etcd
-    /// version, for example after you used -HoldLast or after a failure. The cmdlet recognizes an unfinished downgrade only if etcd still
-    /// reports the downgrade or the staging folder still records it. If the cmdlet does not recognize the downgrade, omit -Undo and pass
-    /// the original etcd version to -EtcdVersion.
+    /// Rolls back an unfinished upgrade or downgrade. At least one member must still run the original etcd version, as is the case after
+    /// -HoldLast or after a failure. To roll back a downgrade, the cmdlet needs a record of that downgrade, either in etcd or in the
+    /// staging folder. If there is no such record, omit -Undo and pass the original etcd version to -EtcdVersion.
     /// </summary>
     [Parameter(Mandatory = true, ParameterSetName = nameof(Undo))]
     public SwitchParameter Undo { get; set; }
@@ -126,8 +125,11 @@ public sealed class UpdateEtcdClusterCommand : WholeClusterCommand
     [Parameter]
     public SwitchParameter AllowQuorumLoss { get; set; }
 
-    /// <summary>What to do about data that an earlier member left on a host: Refuse (the default), MoveAside or Adopt. See
-    /// Install-EtcdCluster. Nothing is deleted.</summary>
+    /// <summary>
+    /// Specifies what to do if a host still has the etcd data of an earlier member. Refuse (the default) reports an error. MoveAside
+    /// renames the data directory. Adopt reuses the data if its member ID and cluster ID match the topology. No option deletes data. For
+    /// details, see Install-EtcdCluster.
+    /// </summary>
     [Parameter]
     public EtcdStaleData StaleData { get; set; }
 

@@ -75,7 +75,7 @@ public sealed class SshSecretTests : CommandTest, IClassFixture<SshSecretTests.F
 
         string message = Assert.Single(result.Errors).Exception.Message;
         Assert.StartsWith("SshAuthenticationFailed", result.Errors[0].FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Contains("Tried: the password (password)", message, StringComparison.Ordinal);
+        Assert.Contains("Credentials tried: the password (password)", message, StringComparison.Ordinal);
         Assert.Contains("The passphrase for the private key file", message, StringComparison.Ordinal);
 
         // sshd's log is read beside the test, and may be later than its answer.

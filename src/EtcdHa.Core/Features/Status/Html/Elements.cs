@@ -4,7 +4,7 @@ namespace EtcdHa.Core.Features.Status.Html;
 
 internal static class Elements
 {
-    /// <summary>The placeholder for an unknown value.</summary>
+    /// <summary>The dash that the HTML report shows in place of an unknown value.</summary>
     public static Markup Unknown { get; } = new("<span class=\"unknown\">–</span>");
 
     public static Markup Section(string id, string heading, params Markup[] content)

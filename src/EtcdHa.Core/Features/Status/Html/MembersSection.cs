@@ -23,7 +23,7 @@ internal static class MembersSection
         Section(
             "identities",
             "Member IDs and URLs",
-            Note("An original member has the ID that it received at bootstrap. A member that was added or replaced later has a new ID."),
+            Note("An original member keeps the ID that it got when the cluster was created. Members added or replaced later get new IDs."),
             Table("identities", ["Member", "URLs", "Member ID", "Joined", "Cluster ID"], Body(report.Members.Select(Identity)))),
         Section("hosts", "Hosts", Table("hosts", HostHeads, Body(report.Members.Select(Host)))),
     ]);

@@ -1,6 +1,6 @@
 namespace EtcdHa.Core.Features.Status.Html;
 
-/// <summary>Selects the color and symbol with which the HTML report shows a state, such as a member's health.</summary>
+/// <summary>The style (color and symbol) of a status value, such as a member's health, in the HTML report.</summary>
 internal enum Tone
 {
     Plain,

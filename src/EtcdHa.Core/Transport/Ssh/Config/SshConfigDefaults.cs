@@ -51,12 +51,18 @@ internal sealed class SshConfigDefaults(SshConfig config)
         : value.IsNone || value.Text == SshPaths.AgentVariable || value.Text is ['$', not '{', ..] ? value.Text
         : File(value.Text, value);
 
-    /// <summary>The private key files; empty if every IdentityFile is <c>none</c>; null if there is no IdentityFile.</summary>
+    /// <summary>
+    /// The private key files from the IdentityFile settings in ssh_config. The list is empty if all of these settings are <c>none</c>, and
+    /// null if ssh_config has no such setting.
+    /// </summary>
     public IEnumerable<string>? IdentityFiles => config.All("IdentityFile") is { Count: > 0 } all ? Files(all) : null;
 
     public IEnumerable<string> CertificateFiles => Files(config.All("CertificateFile"));
 
-    /// <summary>The jump hosts in connection order; empty for <c>none</c>; null if there is no ProxyJump.</summary>
+    /// <summary>
+    /// The jump hosts from the ProxyJump setting in ssh_config, in connection order. The list is empty if ProxyJump is <c>none</c>, and
+    /// null if ProxyJump is not set.
+    /// </summary>
     public IReadOnlyList<EtcdSshTarget>? JumpHosts => config.First("ProxyJump") is not { } value ? null
         : SshConfigJump.Parse(config.ExpandTokens(value.Text, value, _userName, _port))
             ?? throw SshConfig.Invalid(value, $"'{value.Text}' is not a list of {SshConfigJump.Form}");

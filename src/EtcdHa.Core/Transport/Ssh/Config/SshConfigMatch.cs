@@ -8,7 +8,8 @@ namespace EtcdHa.Core.Transport.Ssh.Config;
 internal readonly record struct SshConfigBlock(bool Applies, string? Undecided = null, string Location = "");
 
 /// <summary>
-/// Evaluates <c>Host</c> and <c>Match</c> lines. Criteria that EtcdHa cannot evaluate, such as <c>exec</c>, are marked as undecided.
+/// Evaluates the <c>Host</c> and <c>Match</c> lines of ssh_config. If EtcdHa cannot evaluate a Match criterion, such as <c>exec</c>, the
+/// result is marked as undecided.
 /// </summary>
 internal static class SshConfigMatch
 {

@@ -8,7 +8,7 @@ internal interface ISshConfigFiles
     /// <exception cref="EtcdSshConfigException"><c>SshConfigUnreadable</c>, <c>SshConfigWritableByOthers</c>.</exception>
     string? Read(string path, bool isUsers);
 
-    /// <summary>Finds the files of an Include line.</summary>
+    /// <summary>Finds the files that match the pattern of an Include line in ssh_config.</summary>
     /// <param name="pattern">An absolute path; <c>*</c>, <c>?</c> and <c>[…]</c> are wildcards.</param>
     /// <returns>The matching paths in ordinal order; empty if nothing matches.</returns>
     IReadOnlyList<string> Glob(string pattern);
@@ -139,8 +139,8 @@ internal sealed class SshConfigReader(ISshConfigFiles files, SshConfigQuery quer
         return block;
     }
 
-    // Determines whether a Host or Match block in an included ssh_config file applies to the host. Such a block (inner) applies only if the
-    // block that contains the Include line (outer) applies too.
+    // Determines whether a Host or Match block of an included ssh_config file applies to the host. The parameter "inner" is the result for
+    // that block, and "outer" is the result for the block that contains the Include line. Both blocks must apply.
     private static SshConfigBlock Within(SshConfigBlock outer, SshConfigBlock inner) =>
         !outer.Applies || !inner.Applies ? new SshConfigBlock(false) : outer.Undecided is not null ? outer : inner;
 

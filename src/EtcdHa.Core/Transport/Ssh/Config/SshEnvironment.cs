@@ -26,7 +26,9 @@ internal sealed record SshEnvironment(
     /// <summary>The system-wide ssh_config, in the same folder as <see cref="SystemKnownHostsFile"/>.</summary>
     public string SystemConfigFile => Path.Combine(Path.GetDirectoryName(SystemKnownHostsFile)!, "ssh_config");
 
-    /// <summary>The SSH agent to use if neither a setting nor <c>SSH_AUTH_SOCK</c> names an agent; null for no agent.</summary>
+    /// <summary>
+    /// The SSH agent to use if the SSH settings specify no agent and <c>SSH_AUTH_SOCK</c> is not set. Null if there is no default agent.
+    /// </summary>
     public string? DefaultAgent { get; init; }
 
     /// <summary>The object that reads ssh_config files. If null, no ssh_config file is read.</summary>

@@ -3,7 +3,9 @@ using EtcdHa.Core.Transport.Ssh.Target;
 
 namespace EtcdHa.Core.Transport.Ssh.Connections;
 
-/// <summary>Opens SSH connections. This interface separates the work on hosts from the connection method.</summary>
+/// <summary>
+/// Opens SSH connections. Code that works on hosts uses this interface, so it does not need to know how a connection is made.
+/// </summary>
 internal interface ISshConnector
 {
     /// <summary>Connects, verifies the host key and logs in.</summary>

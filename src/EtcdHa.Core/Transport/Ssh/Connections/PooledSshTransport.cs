@@ -39,9 +39,9 @@ internal sealed class PooledSshTransport(ISshTransport connection, Action<bool> 
         }
         catch (Exception e) when (e is OperationCanceledException or EtcdSshException { Id: EtcdError.SshConnectionLost })
         {
-            // The remote command was cancelled or lost its connection, so the host may have stopped responding. Mark this SSH connection so
-            // that it is not reused. A new connection to an unresponsive host fails quickly, but another command on this connection would
-            // take longer to fail.
+            // Do not reuse this SSH connection after a remote command was cancelled or lost its connection, because the host may have
+            // stopped responding. Opening a new connection detects an unresponsive host faster than running another command on this
+            // connection.
             _isDoubtful = true;
             throw;
         }

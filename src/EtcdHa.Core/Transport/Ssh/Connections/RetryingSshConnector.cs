@@ -22,8 +22,8 @@ internal sealed class RetryingSshConnector(
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
 
     // The delays between connection attempts while sshd blocks the workstation's IP address (see PerSourcePenalties in sshd_config). Such a
-    // block usually lasts a little over 15 seconds. The sum of the delays is longer than the block, even if random jitter halves each
-    // delay.
+    // block usually lasts a little over 15 seconds. Random jitter can shorten each delay by up to half, and even then the delays add up to
+    // more than 15 seconds.
     private static readonly TimeSpan[] RateLimitDelays = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(20)];
 
     public async Task<ISshTransport> ConnectAsync(ResolvedSshTarget target, CancellationToken cancellationToken)
@@ -39,8 +39,8 @@ internal sealed class RetryingSshConnector(
             catch (EtcdSshException e)
                 when (e.Id == EtcdError.SshConnectionClosed && subject.Equals(e.Subject) && attempt < MaximumAttempts)
             {
-                // Retry only if the target host itself closed the connection. The connection to a jump host has its own retries, so a jump
-                // host's error is not retried again here.
+                // Retry only if the target host closed the connection. Do not retry if a jump host closed it, because the connection to the
+                // jump host has already been retried separately.
                 await (wait ?? Task.Delay)(Pause(attempt), cancellationToken);
             }
             catch (EtcdSshException e)

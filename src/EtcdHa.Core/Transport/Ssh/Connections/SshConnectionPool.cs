@@ -61,7 +61,10 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
         }
     }
 
-    /// <summary>Closes every connection and cancels pending attempts. A connection that does not close in time is abandoned.</summary>
+    /// <summary>
+    /// Closes all SSH connections in the pool, and cancels any connection attempts that are in progress. If a connection does not close
+    /// within a short timeout, this method stops waiting for it.
+    /// </summary>
     public void Dispose()
     {
         Shared[] connections;
@@ -130,17 +133,21 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             _pool.ConnectAsync(_opener, target, cancellationToken);
     }
 
-    // A connection that is open or being opened. The pool's lock protects the settable properties.
+    // One SSH connection in the connection pool. The connection is either open or still being opened. Hold the pool's lock when you access
+    // the settable properties of this class.
     private sealed class Shared(ResolvedSshTarget target, Task<ISshTransport> opened)
     {
         public ResolvedSshTarget Target => target;
 
         public Task<ISshTransport> Opened => opened;
 
-        /// <summary>The number of callers that use or wait for the connection.</summary>
+        /// <summary>The number of callers that are using this SSH connection or are waiting for it to open.</summary>
         public int Users { get; set; }
 
-        /// <summary>Whether the connection must not be handed out again, because it broke or a command on it did not finish.</summary>
+        /// <summary>
+        /// Whether the connection pool must stop reusing this SSH connection. This is true if the connection broke, or if a command on the
+        /// connection did not finish.
+        /// </summary>
         public bool IsRetired { get; set; }
 
         public bool IsUsable => !IsRetired && (!opened.IsCompleted || opened.IsCompletedSuccessfully);
@@ -151,8 +158,8 @@ internal sealed class SshConnectionPool(bool keepsIdle = true) : IDisposable
             await ((Task)opened).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (opened.IsCompletedSuccessfully)
             {
-                // ConfigureAwait(false) is required: the pool's Dispose blocks on this task, possibly on a thread with a synchronization
-                // context.
+                // ConfigureAwait(false) prevents a deadlock here. The connection pool's Dispose method waits synchronously for this task,
+                // and may do so on a thread that has a synchronization context.
                 await opened.Result.DisposeAsync().ConfigureAwait(false);
             }
         }

@@ -12,7 +12,7 @@ namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 /// </summary>
 internal sealed class HostCertificateCheck(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {
-    /// <summary>The reason to report when SSH.NET rejects a signature.</summary>
+    /// <summary>The error text for an SSH host certificate that failed SSH.NET's signature verification.</summary>
     public const string InvalidSignature =
         "either the CA's signature on the host certificate or the host's signature in the SSH handshake is invalid";
 

@@ -5,7 +5,8 @@ using EtcdHa.Core.Transport.Ssh.Target;
 namespace EtcdHa.Core.Transport.Ssh.HostKeys;
 
 /// <summary>
-/// Verifies the key that a host presents, and records the reason for a rejection, which SSH.NET does not report. Fails closed.
+/// Verifies the SSH host key that a host presents. A key that cannot be verified is rejected. This class records why it rejected a key,
+/// because SSH.NET does not report the reason.
 /// </summary>
 internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts knownHosts, TimeProvider clock)
 {
@@ -46,7 +47,10 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <summary>Returns the host key error that made a connection attempt fail; null if the host key was not the cause.</summary>
+    /// <summary>
+    /// Returns the exception that explains why the SSH host key was rejected; null if the connection attempt did not fail because of the
+    /// host key.
+    /// </summary>
     /// <param name="isUnverified">Whether SSH.NET reported that the host key could not be verified.</param>
     public Exception? Explain(bool isUnverified)
     {
@@ -90,7 +94,7 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
         }
     }
 
-    /// <summary>Makes this verifier reject every host key from now on. Called when the SSH connection attempt is abandoned.</summary>
+    /// <summary>Rejects every SSH host key from now on. Call this method when the connection attempt is abandoned.</summary>
     public void Close()
     {
         lock (_lock)
@@ -103,8 +107,8 @@ internal sealed class HostKeyVerifier(ResolvedSshTarget target, KnownHosts known
     {
         if (_certificate is { Presented: { } certificate, Problem: null } && certificate.Key.Equals(key))
         {
-            // The host presented a valid host certificate for this key, and SSH.NET has verified the certificate's signatures. Accept the
-            // key, even if known_hosts does not list it.
+            // Accept the host key even if known_hosts does not list it, because the host presented a valid SSH host certificate for the
+            // key. SSH.NET has already verified the certificate's signatures.
             return;
         }
 

@@ -91,10 +91,9 @@ internal sealed record KnownHostsEntry(string Path, int Line, KnownHostsMarker M
             : null;
     }
 
-    // Parses the key field of a known_hosts line. The field normally holds a public key, but may hold an SSH certificate. For a certificate
-    // on a @revoked line, the method returns the public key inside the certificate, so that this key counts as revoked. For a certificate
-    // on any other line, the method returns the whole certificate. A certificate never equals the public key that a host presents, so
-    // EtcdHa then reports that the host key has changed.
+    // Parses the key field of a known_hosts line, which holds a public key or, rarely, an SSH certificate. If a @revoked line holds a
+    // certificate, the method returns the certificate's public key, so that this key is revoked. If any other line holds a certificate, the
+    // method returns the whole certificate. That value never matches a host's public key, so EtcdHa reports a changed host key.
     private static SshHostKey? ReadKey(KnownHostsMarker marker, string type, string base64) =>
         SshHostKey.FromText(type, base64) is { } key ? key
         : SshHostKey.BlobOf(base64) is not { } blob || SshCertificate.FromBlob(blob) is not { } certificate || certificate.Type != type

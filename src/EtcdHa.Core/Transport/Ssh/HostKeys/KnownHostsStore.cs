@@ -15,7 +15,8 @@ internal static class KnownHostsStore
     private const int LockAttempts = 200;
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(25);
 
-    // The error codes for a file that another process has locked: EAGAIN on Linux and on macOS, ERROR_SHARING_VIOLATION on Windows.
+    // The error codes which mean that another process has locked a file: EAGAIN on Linux (11) and macOS (35), and ERROR_SHARING_VIOLATION
+    // on Windows (32).
     private static readonly int[] TakenErrors = [11, 35, 32];
 
     /// <summary>

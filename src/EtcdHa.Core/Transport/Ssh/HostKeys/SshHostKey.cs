@@ -88,6 +88,7 @@ internal sealed class SshHostKey : IEquatable<SshHostKey>
 
     public override string ToString() => $"{Type} {Convert.ToBase64String(_blob)}";
 
-    // Matches C's isspace, which defines the whitespace that is allowed in base64.
+    // Checks whether a character is whitespace that is allowed in a base64-encoded host key. The rule is the same as in the C function
+    // isspace.
     private static bool IsWhiteSpace(char c) => c is ' ' or (>= '\t' and <= '\r');
 }

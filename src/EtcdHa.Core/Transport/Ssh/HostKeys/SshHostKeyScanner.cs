@@ -79,8 +79,8 @@ internal static class SshHostKeyScanner
     {
         HostKeyVerdict verdict = knownHosts.Check(target.KnownHostsName, key);
 
-        // A scanned host key that is not in known_hosts is normally reported as Unknown. Report it as Changed only if known_hosts lists a
-        // different key of the same type for the host.
+        // For a scanned SSH host key, report the status Changed only if known_hosts lists a different key of the same type for the host. If
+        // known_hosts lists only keys of other types, report the status Unknown.
         bool concernsKey = verdict.Entry is { } entry && entry.Key.Type == key.Type;
         EtcdSshHostKeyStatus status = target.HostKeyPolicy == EtcdHostKeyPolicy.Pinned && verdict.Status != HostKeyStatus.Revoked
             ? key.Fingerprint == target.HostKeyFingerprint ? EtcdSshHostKeyStatus.Known : EtcdSshHostKeyStatus.Unknown

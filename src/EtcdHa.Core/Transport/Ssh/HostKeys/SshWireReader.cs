@@ -14,7 +14,7 @@ internal ref struct SshWireReader(ReadOnlySpan<byte> bytes)
     public readonly bool AtEnd => _rest.IsEmpty;
     public readonly int Position => _length - _rest.Length;
 
-    /// <summary>Encodes a string in wire format: a four-byte length followed by the bytes.</summary>
+    /// <summary>Encodes a string in SSH wire format: a four-byte length, followed by the string's bytes.</summary>
     public static byte[] EncodeString(ReadOnlySpan<byte> text)
     {
         byte[] wire = new byte[sizeof(uint) + text.Length];

@@ -113,8 +113,8 @@ internal sealed class LoopbackProxy : IDisposable
             .Any(line => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(line), expected));
     }
 
-    // Reads the client's HTTP CONNECT request. This cannot consume tunnel data by accident, because the client sends nothing more until it
-    // gets the response.
+    // Reads the client's HTTP CONNECT request. The client sends no tunnel data until it gets the proxy's response, so this method cannot
+    // read past the end of the request.
     private static async Task<byte[]> ReadRequestAsync(Socket socket, CancellationToken cancellationToken)
     {
         byte[] request = new byte[MaximumRequest];

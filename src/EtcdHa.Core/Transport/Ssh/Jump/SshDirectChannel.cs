@@ -329,7 +329,7 @@ internal sealed class SshDirectChannel : Stream
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The SSH connection was lost, so mark this TCP forwarding channel, which used that connection, as ended.
+            // The SSH connection was lost. This TCP forwarding channel used that connection, so mark the channel as ended.
             End();
         }
     }

@@ -47,8 +47,8 @@ internal sealed class SshJumps(ISshConnector hops)
 
     /// <summary>
     /// Finds out why a host closed the connection before sending its SSH banner. sshd or TCP wrappers may send the reason as text before
-    /// they disconnect (RFC 4253, 4.2). SSH.NET discards that text, so this method connects again with plain TCP to read it. The second
-    /// connection causes no sshd penalty (PerSourcePenalties) if sshd refuses it before the banner.
+    /// they disconnect (RFC 4253, 4.2). SSH.NET discards that text, so this method opens a second, plain TCP connection to read it. If sshd
+    /// also closes the second connection before the banner, sshd does not penalize the client for it (PerSourcePenalties).
     /// </summary>
     /// <returns>The host's text as one line. Returns "no message" if the host sends nothing, or if it sends a normal SSH banner this
     /// time.</returns>
@@ -75,8 +75,8 @@ internal sealed class SshJumps(ISshConnector hops)
         }
         catch (Exception e) when (e is IOException or SocketException or EtcdSshException or OperationCanceledException)
         {
-            // Reading from the host failed. If the caller cancelled, throw. In all other cases, ignore the error and use the bytes received
-            // so far.
+            // Reading the host's text failed. If the cause is that the caller cancelled, throw. For any other cause, ignore the error and
+            // use the text that was received so far.
             cancellationToken.ThrowIfCancellationRequested();
         }
 

@@ -38,7 +38,8 @@ internal sealed class SshAgentSigner(SshAgent agent, SshHostKey listed, Cancella
     {
         try
         {
-            // Blocking is safe here, because SSH.NET calls this method on the connection attempt's dedicated thread.
+            // It is safe to wait synchronously for ssh-agent's signature, because SSH.NET calls this method on a thread that is dedicated
+            // to this connection attempt.
             return agent.SignAsync(listed.Blob, data, algorithm, cancellationToken).GetAwaiter().GetResult();
         }
         catch (EtcdSshAuthenticationException e)

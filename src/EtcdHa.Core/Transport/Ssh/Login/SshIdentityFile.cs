@@ -4,7 +4,10 @@ using Renci.SshNet.Security;
 
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
-/// <summary>An identity file: its public key, and whether its private key is ready to sign, needs a passphrase, or is unusable.</summary>
+/// <summary>
+/// Describes an SSH private key file (an identity file). The description contains the public key and the state of the private key: ready to
+/// sign, in need of a passphrase, or unusable.
+/// </summary>
 internal sealed class SshIdentityFile
 {
     private readonly PrivateKeyFile? _key;

@@ -14,7 +14,7 @@ internal sealed class SshKeyRing(ISshSecretPrompt? prompt)
 
     private readonly ConcurrentDictionary<(string Path, SecureString? Passphrase), Entry> _entries = new();
 
-    /// <summary>Reads an identity file, and decrypts its key if a passphrase was given.</summary>
+    /// <summary>Reads an SSH private key file. If the key is encrypted and a passphrase was given, the key is also decrypted.</summary>
     public Task<SshIdentityFile> ReadAsync(string path, SecureString? passphrase, CancellationToken cancellationToken) =>
         UseAsync(path, passphrase, file =>
         {

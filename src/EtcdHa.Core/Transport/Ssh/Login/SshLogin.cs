@@ -35,7 +35,7 @@ internal sealed class SshLogin : IDisposable
     /// </summary>
     public AuthenticationMethod[] Methods { get; }
 
-    /// <summary>Whether neither a key nor a password is available for this SSH login.</summary>
+    /// <summary>True if this SSH login has no credentials to try: no key and no password.</summary>
     public bool IsEmpty => _nothing is not null;
 
     /// <summary>The errors that explain why some private key files or SSH certificates could not be used for this SSH login.</summary>

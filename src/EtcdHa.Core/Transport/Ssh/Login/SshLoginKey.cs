@@ -5,8 +5,8 @@ using Renci.SshNet.Security;
 namespace EtcdHa.Core.Transport.Ssh.Login;
 
 /// <summary>
-/// A key or certificate for logging in to a host over SSH, combined with one signature algorithm. The object also records whether the SSH
-/// client has offered the key to the host.
+/// A key or certificate for an SSH login, together with the signature algorithm to use with it. Also records whether the SSH client has
+/// offered the key to the host.
 /// </summary>
 internal sealed class SshLoginKey(SshCandidate candidate, string signature)
     : HostAlgorithm(candidate.Certificate is null ? signature : signature + SshAlgorithms.CertificateSuffix), IPrivateKeySource
@@ -28,7 +28,7 @@ internal sealed class SshLoginKey(SshCandidate candidate, string signature)
     }
 
     /// <summary>Signs an SSH login request with this key.</summary>
-    /// <exception cref="SshSignerException">The key must be decrypted first, or the agent failed to sign.</exception>
+    /// <exception cref="SshSignerException">The key file is still encrypted, or ssh-agent failed to sign the request.</exception>
     public override byte[] Sign(byte[] data) => candidate.Signer.Sign(candidate, data, signature);
 
     public override bool VerifySignature(byte[] data, byte[] signature)

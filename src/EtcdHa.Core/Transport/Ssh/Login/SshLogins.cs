@@ -70,7 +70,8 @@ internal sealed class SshLogins(ResolvedSshTarget target, SshKeyRing ring, SshCo
         _failed.Add(failure.Reason!);
     }
 
-    // Like ssh, also use the -cert.pub file next to each identity file, even if no setting names it.
+    // Reads the SSH user certificates for a login. Like ssh, this method also reads the -cert.pub file next to each private key file, even
+    // if the SSH settings do not list that certificate.
     private List<(string Path, SshCertificate Certificate)> Certificates(List<EtcdSshAuthenticationException> skipped)
     {
         List<(string, SshCertificate)> certificates = [];

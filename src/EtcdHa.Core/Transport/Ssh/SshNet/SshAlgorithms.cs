@@ -8,8 +8,9 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// </summary>
 internal static class SshAlgorithms
 {
-    // The next lists name the SSH algorithms that EtcdHa treats as weak. SHA-1 key exchange is weak according to RFC 9142. CBC, 3DES and
-    // SHA-1 signatures are weak according to the release notes of OpenSSH 7.6 to 8.8. Diffie-Hellman group 1 has only 1024 bits.
+    // The following lists contain the SSH algorithms that EtcdHa treats as weak. RFC 9142 classifies SHA-1 key exchange as weak. The
+    // release notes of OpenSSH 7.6 to 8.8 classify CBC, 3DES and SHA-1 signatures as weak. Diffie-Hellman group 1 is weak because it has
+    // only 1024 bits.
     private static readonly string[] KeyExchanges =
         ["diffie-hellman-group-exchange-sha1", "diffie-hellman-group14-sha1", "diffie-hellman-group1-sha1"];
 

@@ -24,7 +24,10 @@ internal sealed class SshChannelGuard : IDisposable
     private long _window;
     private bool _isClosed;
 
-    /// <summary>Creates a remote command on an SSH connection, and starts to guard the command's SSH channel.</summary>
+    /// <summary>
+    /// Creates an SSH.NET remote command, and monitors the command's SSH channel so that nothing is sent on the channel after it has
+    /// closed.
+    /// </summary>
     /// <exception cref="SshConnectionException">The SSH client is not connected.</exception>
     public SshChannelGuard(SshClient client, string commandText)
     {
@@ -40,7 +43,7 @@ internal sealed class SshChannelGuard : IDisposable
 
     public SshCommand Command { get; }
 
-    /// <summary>Completes when the host has closed the channel.</summary>
+    /// <summary>A task that completes when the remote host has closed the SSH channel.</summary>
     public Task ClosedByHost => _closedByHost.Task;
 
     /// <summary>Runs an action that sends a message on the SSH channel. Does nothing if the channel is closed.</summary>

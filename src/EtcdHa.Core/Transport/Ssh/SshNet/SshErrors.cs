@@ -60,8 +60,8 @@ internal static class SshErrors
     private static bool IsCryptographyFailure(Exception cause) => cause is PlatformNotSupportedException or CryptographicException
         || (cause.InnerException is { } inner && IsCryptographyFailure(inner));
 
-    // Creates the error for a host that closed the SSH connection. The error is SshRateLimited if sshd sent the message that it uses for
-    // clients blocked by its PerSourcePenalties setting (sshd.c).
+    // Creates the error for a host that closed the SSH connection. If sshd sent "Not allowed at this time", the error is SshRateLimited,
+    // because sshd sends that text to clients that its PerSourcePenalties setting blocks (sshd.c).
     private static EtcdSshException HungUp(Exception cause, ResolvedSshTarget target, string serverText)
     {
         EtcdError id = serverText.Contains("Not allowed at this time", StringComparison.OrdinalIgnoreCase)
@@ -78,7 +78,10 @@ internal static class SshErrors
     public static EtcdSshException ConnectionLost(Exception? cause, ResolvedSshTarget target) =>
         new(cause, EtcdError.SshConnectionLost, target.ToString()) { Subject = target.ToString() };
 
-    /// <summary>Creates the error for a TCP connection that a host refused or failed to forward.</summary>
+    /// <summary>
+    /// Creates the error for a failed SSH port forwarding: the SSH server either refused to forward the TCP connection, or could not reach
+    /// the destination.
+    /// </summary>
     public static EtcdSshException NotConnected(SshChannelRefusedException cause, string host, int port, ResolvedSshTarget through)
     {
         EtcdError id = cause.Reason switch

@@ -67,9 +67,8 @@ internal sealed class SshNetConnector : ISshConnector
             }
             catch (SshSignerException e)
             {
-                // A private key could not sign the SSH login request. If the key is encrypted, decrypt the key. If the key is not
-                // encrypted, stop offering it to the host. Then retry the login. This loop cannot run forever, because each retry deals
-                // with a different key.
+                // A private key could not sign the SSH login request. If the key is encrypted, decrypt it; if it is not, stop offering it
+                // to the host. Then retry the login. The number of retries is limited, because each retry is caused by a different key.
                 await logins.HandleSignerFailureAsync(e, cancellationToken);
             }
         }

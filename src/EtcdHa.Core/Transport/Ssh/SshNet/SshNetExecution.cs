@@ -7,7 +7,10 @@ namespace EtcdHa.Core.Transport.Ssh.SshNet;
 /// <summary>A command's output exceeded the size limit.</summary>
 internal sealed class SshOutputLimitException : Exception;
 
-/// <summary>Runs one command on its channel. Writes standard input and reads both output streams concurrently.</summary>
+/// <summary>
+/// Runs one remote command on an SSH channel. Writes the command's standard input, and reads its standard output and standard error at the
+/// same time.
+/// </summary>
 internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialogue)
 {
     private const int BufferLength = 32 << 10;
@@ -48,7 +51,7 @@ internal sealed class SshNetExecution(SshChannelGuard channel, SshDialogue dialo
         return dialogue.Result(command.ExitStatus, command.ExitSignal);
     }
 
-    /// <summary>Sends SIGTERM to the command and closes its channel.</summary>
+    /// <summary>Sends SIGTERM to the remote command and closes the command's SSH channel.</summary>
     /// <returns>A task that succeeds once the channel is closed.</returns>
     public Task TerminateAsync(int signalTimeoutMilliseconds) => Blocking.Run(() =>
     {

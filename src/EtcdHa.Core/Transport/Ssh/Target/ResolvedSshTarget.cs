@@ -49,11 +49,12 @@ internal sealed record ResolvedSshTarget(
     public string? IdentityAgent { get; init; }
 
     /// <summary>
-    /// The jump hosts in connection order; empty for a direct connection. Each has its own settings and no nested jump hosts.
+    /// The jump hosts, in connection order; empty for a direct connection. The list is flat: each entry has its own SSH settings, but no
+    /// jump hosts of its own.
     /// </summary>
     public IReadOnlyList<ResolvedSshTarget> JumpHosts { get; init; } = [];
 
-    /// <summary>The time limit for one remote command; null to use each script's own time limit.</summary>
+    /// <summary>The time limit for one remote command. If null, each command has its own default time limit.</summary>
     public TimeSpan? CommandTimeout { get; init; }
 
     public EtcdSudoMode SudoMode { get; init; }
@@ -86,7 +87,7 @@ internal sealed record ResolvedSshTarget(
     /// </summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Messages for the verbose stream that name the settings in the user's ssh_config that EtcdHa ignores.</summary>
+    /// <summary>Verbose messages about the settings in the user's ssh_config that EtcdHa ignores.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
 
     /// <summary>Returns <c>user@host[:port]</c>. Port 22 is omitted.</summary>

@@ -29,7 +29,7 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
     public ResolvedSshTarget Resolve(EtcdMember member, EtcdTopology topology) =>
         Resolve(member.SshTarget ?? new EtcdSshTarget(member.Address, null, null), topology.Ssh, member);
 
-    /// <summary>Resolves the SSH settings of a host that belongs to no topology.</summary>
+    /// <summary>Returns the effective SSH settings for connecting to a host that is not part of any topology.</summary>
     /// <remarks>Throws the same errors as the overload for a member.</remarks>
     public ResolvedSshTarget Resolve(EtcdSshTarget target) =>
         Resolve(target, new EtcdSshSettings(), target);
@@ -44,8 +44,8 @@ internal sealed class SshTargetResolver(SshEnvironment environment, SshSecrets? 
 
     private ResolvedSshTarget Resolve(EtcdSshTarget own, EtcdSshSettings shared, SshSecrets given, object subject, SshJumpPath path)
     {
-        // If the cmdlet was given a credential with a user name and a password, log in as the credential's user instead of the user that is
-        // configured for the host. The credential is not used for a host that has its own password.
+        // If the cmdlet was given a credential (a user name and a password), log in with the credential's user name. That name overrides
+        // the user name in the SSH settings. However, ignore the credential if the host's SSH target has its own password.
         bool isGivenUser = own.Password is null && given.Password is not null;
         string? chosenUser = (isGivenUser ? given.UserName : null) ?? own.UserName ?? shared.UserName;
         IReadOnlyList<EtcdSshTarget>? hops = own.JumpHost ?? shared.JumpHost;

@@ -21,7 +21,7 @@ public sealed class HostCertificateConnectTests
     [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca", "SshHostCertificateInvalid", "the certificate expired at 2021-01-01")]
     [InlineData("-h -n 127.0.0.1 -V 20990101:20991231", "@cert-authority * %ca", "SshHostCertificateInvalid", "the certificate is not valid before 2099-01-01")]
     [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca\n%h %key", "Trusted", null)]
-    [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca\n%h %other", "SshHostKeyChanged", " is ssh-ed25519")]
+    [InlineData("-h -n 127.0.0.1 -V 20200101:20210101", "@cert-authority * %ca\n%h %other", "SshHostKeyChanged", " has the type ssh-ed25519")]
     [InlineData("-h -n etcd-0", "@cert-authority * %ca", "SshHostCertificateInvalid", "the certificate is for etcd-0, not for 127.0.0.1")]
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %other", "SshHostCertificateInvalid", "does not trust the CA")]
     [InlineData("-h -n 127.0.0.1", "@cert-authority * %other\n%h %key", "Trusted", null)]

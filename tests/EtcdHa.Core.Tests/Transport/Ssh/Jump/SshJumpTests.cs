@@ -150,7 +150,7 @@ public sealed class SshJumpTests(SshJumpTests.Chain chainFixture) : IClassFixtur
         EtcdSshAuthenticationException[] errors = await Task.WhenAll(
             Enumerable.Range(0, 16).Select(_ => Assert.ThrowsAsync<EtcdSshAuthenticationException>(() => _connector.ConnectAsync(target, Token))));
 
-        Assert.All(errors, error => Assert.Contains($"127.0.0.1:{hop.Port} failed. Tried", error.Message, StringComparison.Ordinal));
+        Assert.All(errors, error => Assert.Contains($"127.0.0.1:{hop.Port} failed. Credentials tried", error.Message, StringComparison.Ordinal));
         Assert.Equal(1, hop.LogCount("Connection from"));
     }
 

@@ -73,8 +73,8 @@ public sealed class LoginTests(SshdFixture fixture) : IClassFixture<SshdFixture>
         await using ISshTransport transport = await Connector.ConnectAsync(target, Token);
         EtcdSshAuthenticationException error = await Refused(target with { IdentityFiles = [], IdentitiesOnly = false }, "SshTooManyAuthenticationFailures");
 
-        Assert.Contains("Tried: the agent's key many0 (ssh-ed25519 " + TestKeys.Fingerprint(sshd.PathOf("many0.pub")), error.Message, StringComparison.Ordinal);
-        Assert.Contains("Not tried: the agent's key many", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Credentials tried: the agent's key many0 (ssh-ed25519 " + TestKeys.Fingerprint(sshd.PathOf("many0.pub")), error.Message, StringComparison.Ordinal);
+        Assert.Contains("Credentials not tried: the agent's key many", error.Message, StringComparison.Ordinal);
         Assert.Contains("the agent's key user", error.Message, StringComparison.Ordinal);
         Assert.Contains("IdentitiesOnly", error.RecommendedAction, StringComparison.Ordinal);
     }

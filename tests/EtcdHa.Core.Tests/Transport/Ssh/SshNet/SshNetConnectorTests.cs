@@ -66,7 +66,7 @@ public sealed class SshNetConnectorTests(SshdFixture fixture) : IClassFixture<Ss
         EtcdSshHostKeyException error = await Refused<EtcdSshHostKeyException>(
             sshd.Target() with { KnownHostsFiles = [sshd.PathOf("no-such-file")] }, "SshHostKeyUnknown");
 
-        Assert.Contains($"ssh-ed25519 {fingerprint}", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"ssh-ed25519, fingerprint {fingerprint}", error.Message, StringComparison.Ordinal);
         Assert.Contains($"ssh-keyscan -p {sshd.Port} 127.0.0.1", error.RecommendedAction, StringComparison.Ordinal);
         Assert.False(File.Exists(sshd.PathOf("no-such-file")));
 
