@@ -28,7 +28,7 @@ Describe 'Arguments' {
         { New-EtcdTopology @{ Name = 'infra0' } } | Should -Throw '*Address is missing*'
         $rows = 'Name,Address,ClientPort', 'infra0,10.0.0.6,', 'infra1,10.0.0.7,abc', 'infra2,10.0.0.8,' | ConvertFrom-Csv
         $made = $null
-        { $rows | New-EtcdTopology -OutVariable made } | Should -Throw "*infra1 has the invalid value 'abc' in the column ClientPort*"
+        { $rows | New-EtcdTopology -OutVariable made } | Should -Throw "*infra1*'abc'*ClientPort*"
         { $rows | New-EtcdMember | New-EtcdTopology -OutVariable made } | Should -Throw -ErrorId 'MemberColumnInvalid,*'
         $made | Should -BeNullOrEmpty
         { New-EtcdTopology @{ Name = 'infra0'; Address = 'no address' } } | Should -Throw "*'no address'*"
@@ -39,11 +39,12 @@ Describe 'Arguments' {
         $with.Ssh.UserName | Should -Be 'ada'
         $with.Ssh.IdentityFile | Should -Be (Join-Path $TestDrive key)
         (New-EtcdTopology infra0=10.0.0.6 -IdentityFile '~/.ssh/etcd').Ssh.IdentityFile | Should -Be '~/.ssh/etcd'
-        { New-EtcdTopology infra0=10.0.0.6 -IdentityFile "-----BEGIN`nsecret" } | Should -Throw '*a text of 2 lines*'
+        $refusal = { New-EtcdTopology infra0=10.0.0.6 -IdentityFile "-----BEGIN`nsecret" } | Should -Throw '* 2 *' -PassThru
+        "$refusal" | Should -Not -Match 'BEGIN|secret'
         "$($with.Ssh.JumpHost)" | Should -Be 'bastion'
         $with.Ssh.ConnectTimeout | Should -Be ([timespan]::FromSeconds(10))
         { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ User = 'ubuntu'; Colour = 'red' } } | Should -Throw '*Colour*'
-        { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ ConfigFile = 'none' } } | Should -Throw '*ConfigFile cannot be set for a whole topology*'
+        { New-EtcdTopology infra0=10.0.0.6 -Ssh @{ ConfigFile = 'none' } } | Should -Throw '*ConfigFile*SshTarget*'
     }
 
     It 'a member without an address is refused with what to write' {

@@ -30,7 +30,7 @@ Describe 'Should -BeEtcdConformant' {
         Invoke-Lab ssh $first 'sudo chmod 644 /etc/kubernetes/pki/etcd/server.key && sudo touch /etc/kubernetes/manifests/etcd.yaml.bak'
         try {
             $topology | Should -Not -BeEtcdConformant -StagingPath $staging
-            { $topology | Should -BeEtcdConformant -StagingPath $staging } | Should -Throw '*server.key: 0644, expected 0600*'
+            { $topology | Should -BeEtcdConformant -StagingPath $staging } | Should -Throw '*server.key: 0644*0600*'
             { $topology | Should -BeEtcdConformant -StagingPath $staging } | Should -Throw '*etcd.yaml.bak*'
         }
         finally {

@@ -53,7 +53,8 @@ Describe 'The documented procedure' {
             $shown = $plan | Out-String -Width 120
             $shown | Should -Match "(?m)^$first .*kubelet"
             $shown | Should -Match '(?m)^  \+ /etc/kubernetes/manifests/etcd\.yaml'
-            $shown.Trim() | Should -Match 'Plan: .*no member is running yet\.$'
+            $shown.Trim() | Should -BeLike "*$($plan.Summary)"
+            $plan.Hosts.IsEtcdRunning | Should -Be $false, $false, $false
             $staging | Should -Not -Exist
             $file = Join-Path $TestDrive 'plan.json'
             $plan | Export-EtcdPlan $file
@@ -148,7 +149,7 @@ Describe 'The documented procedure' {
         It 'has nothing left to plan or to install' {
             $plan = $topology | Get-EtcdPlan -StagingPath $staging
             $plan.IsEmpty | Should -BeTrue
-            ($plan | Out-String).Trim() | Should -BeLike 'No changes*'
+            ($plan | Out-String).Trim() | Should -BeLike "$($plan.Summary)*"
             $run = $topology | Install-EtcdCluster -StagingPath $staging -Confirm:$false
             $run.Outcome | Should -Be 'Unchanged'
         }

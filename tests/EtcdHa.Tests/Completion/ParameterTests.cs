@@ -66,7 +66,7 @@ public sealed class ParameterTests : IDisposable
     [InlineData("(365)")]
     [InlineData("([short] 10)")]
     public void A_duration_without_a_unit_is_refused_because_PowerShell_would_count_ticks(string argument) =>
-        Assert.Contains("has no unit", Refusal($"Test-Parameter -Duration {argument}"));
+        Wording.Approve(Refusal($"Test-Parameter -Duration {argument}"));
 
     [Fact]
     public void Kubernetes_versions_complete_newest_first()

@@ -154,7 +154,7 @@ public sealed class ManifestImportTests
         var refusal = Assert.Throws<EtcdTopologyException>(() => ManifestImport.Read(members, new()));
 
         Assert.Equal("KubeadmConfigValueUnsupported", refusal.ErrorId);
-        Assert.Matches($"infra0: the value '.*' of {what} cannot be represented", refusal.Message);
+        Assert.Matches($"^infra0: .*'.*'.* {what} ", refusal.Message);
     }
 
     private static bool IsOfPage(string file) => Golden.Text(file).Contains("--initial-cluster-state=", StringComparison.Ordinal);

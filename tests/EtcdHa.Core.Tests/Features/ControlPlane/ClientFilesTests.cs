@@ -66,7 +66,7 @@ public sealed class ClientFilesTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => CopyAsync(host));
 
         Assert.Equal("ClientCaMismatch", error.ErrorId);
-        Assert.StartsWith($"{TestHost.HostName}: the CA in {Pki}/etcd/ca.crt differs", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, $"{TestHost.HostName}: ", $"{Pki}/etcd/ca.crt");
         Assert.Equal(before, host.Snapshot());
         Assert.Equal("/etc/other/etcd/ca.crt", (await CopyAsync(host, "/etc/other/")).CaFile);
         Assert.Equal(EtcdChange.Updated, (await CopyAsync(host, replaceCa: true)).Status);

@@ -235,7 +235,7 @@ public sealed class MemberFilesTests
         EtcdHostException error = await Assert.ThrowsAsync<EtcdHostException>(() => CopyAsync(host));
 
         Assert.Equal("HostCaMismatch", error.ErrorId);
-        Assert.StartsWith($"{TestHost.HostName}: the CA in {Pki}etcd/ca.crt differs", error.Message, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, $"{TestHost.HostName}: ", $"{Pki}etcd/ca.crt");
         Assert.Equal(before, host.Snapshot());
         Assert.Equal(EtcdChange.Updated, (await CopyAsync(host, replaceCa: true)).Status);
         Assert.All(await CheckAsync(host), r => Assert.Empty(r.Findings));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using EtcdHa.Core.Documents.StaticPods;
+using EtcdHa.Core.Features.Preflight;
 using EtcdHa.Core.Tests.Documents.Pki;
 using EtcdHa.Core.Tests.Host;
 using EtcdHa.Core.Tests.Host.DataDirectory;
@@ -25,7 +26,7 @@ public sealed class HostPreflightTests : PreflightTest
 
         Assert.Equal(before, Paths(host));
         Assert.Equal(4, host.Traffic.Count);
-        Assert.DoesNotContain(rows, r => r.Finding.Contains("did not report", StringComparison.Ordinal));
+        Assert.DoesNotContain(rows, r => r.Remedy == CheckResult.Unknown(r.Check, "").Remedy);
         Assert.Equal(
             Enum.GetValues<EtcdHostCheckKind>().Except(
                 [EtcdHostCheckKind.Reachability, EtcdHostCheckKind.KubeletVersion, EtcdHostCheckKind.CgroupDriver, EtcdHostCheckKind.SandboxImage, EtcdHostCheckKind.Summary]),
@@ -101,7 +102,7 @@ public sealed class HostPreflightTests : PreflightTest
         listener.Start();
 
         Assert.Contains(await RunAsync(cluster, null, null, Host(cluster, 0, host)), r => r.Check == EtcdHostCheckKind.Port
-            && r.Finding == $"the peer port {cluster.PeerPort} is in use by an unknown process");
+            && r is { Severity: EtcdCheckSeverity.Error, Value: null } && r.Target == $"{cluster.PeerPort}");
     }
 
     [Fact]

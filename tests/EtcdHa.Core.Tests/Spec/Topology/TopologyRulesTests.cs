@@ -94,7 +94,7 @@ public sealed class TopologyRulesTests
         EtcdTopologyException error = RefusedMember(new("infra0", "etcd0.example.com"), "MemberAddressInvalid");
 
         Assert.Contains("ServerCertSan", error.RecommendedAction, StringComparison.Ordinal);
-        Assert.Contains("SSH target", error.RecommendedAction, StringComparison.Ordinal);
+        Wording.Approve(error.RecommendedAction);
     }
 
     [Fact]

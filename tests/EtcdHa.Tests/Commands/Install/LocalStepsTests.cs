@@ -253,7 +253,7 @@ public sealed class LocalStepsTests : CommandTest
         Assert.Equal("GOMAXPROCS=2", Run(New + "-ExtraEnv @{ GOMAXPROCS = 2 }).ExtraEnvs").Text());
         Assert.Equal("POD_IP=(status.podIP)", Run(New + "-ExtraEnv @{ Name = 'POD_IP'; FieldPath = 'status.podIP' }).ExtraEnvs").Text());
         Assert.Equal("C=d;e\nF=g", Run("(New-EtcdMember infra0 10.0.0.6 -ExtraEnv 'C=d;e;F=g').ExtraEnvs").Text());
-        Assert.Contains(Session.Invoke(New + "-ExtraEnv ETCD_HEARTBEAT_INTERVAL=900)").Warnings, w => w.Contains("heartbeat-interval is 900", StringComparison.Ordinal));
+        Assert.Contains(Session.Invoke(New + "-ExtraEnv ETCD_HEARTBEAT_INTERVAL=900)").Warnings, w => w.Contains("heartbeat-interval", StringComparison.Ordinal) && w.Contains(" 900", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -153,7 +153,7 @@ public sealed class PlanCommandTests : CommandTest
         Assert.False(One<bool>("($is = & $script:test $topology -StagingPath staging -SkipMembership).Succeeded"));
         Assert.True(One<bool>("(& $script:test $topology -Negate -StagingPath staging -SkipMembership).Succeeded"));
         string message = One<string>("$is.FailureMessage");
-        Assert.StartsWith("Expected the hosts of infra0,infra1,infra2 to match the topology, but:\n  ", message.ReplaceLineEndings("\n"), StringComparison.Ordinal);
+        Assert.Matches("^.* infra0,infra1,infra2 .*:\n  ", message.ReplaceLineEndings("\n"));
         Assert.Contains("127.0.0.1", message, StringComparison.Ordinal);
     }
 

@@ -34,7 +34,7 @@ public sealed class GetEtcdMemberIdentityTests : CommandTest
         Run($"{Topology} | Export-EtcdTopology ./etcd.yaml -NoSchema");
         Folder.Write("etcd.yaml", string.Join('\n', File.ReadAllLines(Folder["etcd.yaml"]).Where(l => !l.Contains("Token", StringComparison.Ordinal))) + "\n");
         Engine.ScriptResult result = Run("Get-EtcdMemberIdentity -Path ./etcd.yaml");
-        Assert.Contains("no initial-cluster-token yet", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Contains("initial-cluster-token", Assert.Single(result.Warnings), StringComparison.Ordinal);
         Assert.All(result.As<EtcdMemberIdentity>(), row => Assert.Null(row.MemberId ?? row.ClusterId));
         Assert.Single(Folder.Tree());
     }

@@ -64,7 +64,7 @@ public sealed class TopologyFileCommandTests : CommandTest
 
         string warning = Assert.Single(Run(
             Secret + "New-EtcdMember infra0 10.0.0.6 -SshTarget (New-EtcdSshTarget 10.0.0.6 -Credential $c -KeyPassphrase $s -JumpHost (New-EtcdSshTarget b -Credential $c)) "
-            + "| New-EtcdTopology -WarningAction SilentlyContinue | Export-EtcdTopology ./etcd.yaml").Warnings, line => line.Contains("not saved", StringComparison.Ordinal));
+            + "| New-EtcdTopology -WarningAction SilentlyContinue | Export-EtcdTopology ./etcd.yaml").Warnings, line => line.Contains("-KeyPassphrase", StringComparison.Ordinal));
 
         Assert.Contains("-Credential", warning, StringComparison.Ordinal);
         Assert.DoesNotContain("pass-w0rd", File.ReadAllText(Folder["etcd.yaml"]) + warning, StringComparison.Ordinal);

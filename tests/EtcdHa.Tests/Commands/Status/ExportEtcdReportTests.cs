@@ -22,8 +22,8 @@ public sealed class ExportEtcdReportTests : CommandTest
         Assert.Equal(["infra0", "infra1", "infra2"], result.Errors.Select(e => e.ErrorDetails.Message.Split(':')[0]).Order());
         Assert.Collection(
             result.Warnings,
-            warning => Assert.Contains("does not include a health check", warning, StringComparison.Ordinal),
-            warning => Assert.Contains($"written to {Folder["report.json"]}", warning, StringComparison.Ordinal));
+            warning => Wording.Approve(warning),
+            warning => Assert.Contains(Folder["report.json"], warning, StringComparison.Ordinal));
         using var report = JsonDocument.Parse(File.ReadAllText(Folder["report.json"]));
         JsonElement root = report.RootElement;
         Assert.Equal(JsonValueKind.Null, root.GetProperty("summary").GetProperty("healthy").ValueKind);

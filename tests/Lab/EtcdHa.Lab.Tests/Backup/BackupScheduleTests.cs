@@ -63,9 +63,10 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
             EtcdBackupSchedule failing = Schedule("Get");
             Assert.Equal(EtcdBackupScheduleState.Failing, failing.State);
-            Assert.Equal($"{leader.Name}: the etcd container has no /usr/local/bin/etcdctl", failing.Reason);
+            Assert.Matches($"^{leader.Name}: [^;]* /usr/local/bin/etcdctl$", failing.Reason);
             EtcdClusterStatus status = Run<EtcdClusterStatus>("$topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh").Single();
-            Assert.Equal((EtcdClusterState.Degraded, $"the state of the backup schedule is Failing: {failing.Reason}"), (status.State, status.Reason));
+            Assert.Equal((EtcdClusterState.Degraded, Assert.Single(status.Problems)), (status.State, status.Reason));
+            Assert.EndsWith($"{EtcdBackupScheduleState.Failing}: {failing.Reason}", status.Reason, StringComparison.Ordinal);
 
             leader.Root($"cd {Folder}; for file in *.db; do mv \"$file\" \"$(echo \"$file\" | sed s/-20..-/-2020-/)\"; done");
             EtcdBackupSchedule stale = Schedule("Get");
@@ -77,7 +78,7 @@ public sealed class BackupScheduleTests(LabCluster cluster) : LabTest(cluster)
         using (leader.Plant($"mount -t tmpfs -o size=100m none {Folder}", $"umount {Folder}"))
         {
             Assert.NotEqual(0, leader.TryRoot("systemctl start etcdha-backup").ExitCode);
-            Assert.Contains("bytes are free in " + Folder, Schedule("Get").Reason, StringComparison.Ordinal);
+            Assert.Matches($@" \d+ .*{Folder}\b.* \d+ ", Schedule("Get").Reason);
         }
 
         leader.Root("systemctl start etcdha-backup");

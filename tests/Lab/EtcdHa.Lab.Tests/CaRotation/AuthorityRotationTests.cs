@@ -111,7 +111,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
         Assert.Equal("1", all[3].Root($"{Restart}; grep -c BEGIN {Authority}.crt"));
 
         ScriptResult keyless = RequireRefused("CaKeyMissing");
-        Assert.Contains(keyless.Warnings, w => w.Contains($"{hosts[0].Address} has a copy at", StringComparison.Ordinal));
+        Assert.Contains(keyless.Warnings, w => w.Contains(hosts[0].Address, StringComparison.Ordinal) && w.Contains($"{Authority}.key.etcdha-old", StringComparison.Ordinal));
         File.WriteAllText(Path.Combine(staging, "pki/etcd/old-ca.key"), hosts[0].Root($"cat {Authority}.key.etcdha-old") + "\n");
         RequireRefused("ApiServerManualRestartRequired");
         all[3].Root(Restart);
@@ -158,7 +158,7 @@ public sealed class AuthorityRotationTests(OwnClusters clusters)
                 using IDisposable client = Faults.Client(hosts[2], hosts[0]);
                 ErrorRecord unknown = Assert.Single(session.Run(Leaves, Patience).Errors);
                 Assert.StartsWith("UnknownClientsConnected,", unknown.FullyQualifiedErrorId, StringComparison.Ordinal);
-                Assert.Contains($"{hosts[2].Address} (at {hosts[0].Name})", unknown.ToString(), StringComparison.Ordinal);
+                Assert.Matches($@"{hosts[2].Address} \([^,)]*{hosts[0].Name}\)", unknown.ToString());
                 ScriptResult refused = session.Run($"{Leaves} -KnownClient {hosts[2].Address}", Patience);
                 Assert.StartsWith("CaVerificationFailed,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
             }

@@ -42,7 +42,7 @@ public sealed class AuthorityUndoTests(LabCluster cluster) : LabTest(cluster)
         // Both CAs are trusted, which is told; nothing else is to be done, and nothing would undo it.
         ScriptResult compared = Run(Compare).RequireNoErrors();
         Assert.Empty(compared.Output);
-        Assert.Contains("in phase Reissue", Assert.Single(compared.Warnings), StringComparison.Ordinal);
+        Assert.Contains(nameof(EtcdCaRotationPhase.Reissue), Assert.Single(compared.Warnings), StringComparison.Ordinal);
 
         // This test edited the staged topology by hand, so the plan may rewrite that file.
         EtcdPlan plan = Assert.Single(Run<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging"));

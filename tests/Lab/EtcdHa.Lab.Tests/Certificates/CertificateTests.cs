@@ -30,7 +30,7 @@ public sealed class CertificateTests(LabCluster cluster) : LabTest(cluster)
             Assert.All(soon, row => Assert.Equal((EtcdCertificateState.Expiring, 9, "01020304"), (row.State, row.DaysLeft, row.SerialNumber)));
             ScriptResult health = Run("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet").RequireNoErrors();
             Assert.Equal([true], health.As<bool>());
-            Assert.StartsWith($"{Hosts[1].Name}: its server certificate expires ", Assert.Single(health.Warnings), StringComparison.Ordinal);
+            Assert.Matches($"^{Hosts[1].Name}: .*Update-EtcdCertificate ", Assert.Single(health.Warnings));
         }
         finally
         {

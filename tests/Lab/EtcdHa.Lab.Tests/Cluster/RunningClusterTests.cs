@@ -139,7 +139,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         // Reached by SSH only: it is asked that way. By nothing at all: it may be what holds the quorum, or not.
         using (Firewall.Drop($"ip daddr {Hosts[1].Address} tcp dport 2379"))
         {
-            Assert.Equal("3 of 3 healthy, quorum 2: 1 more can fail", Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single().Summary);
+            EtcdQuorum seen = Run<EtcdQuorum>("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum").Single();
+            Assert.Equal((3, 3, 2, 1), (seen.Voters, seen.Serving, seen.Quorum, seen.FaultTolerance));
         }
 
         using (Faults.WithoutSsh(Hosts[2]))
@@ -158,8 +159,8 @@ public sealed class RunningClusterTests(LabCluster cluster) : LabTest(cluster)
         using (Faults.SecondEtcd(Hosts[1], Cluster.Topology.ImageTag!))
         {
             ErrorRecord refused = RequireRefused("Restart-EtcdMember -Member infra1 -HealthTimeout 3", "QuorumAtRisk");
-            Assert.Contains("2 etcd processes run on the host", refused.ToString(), StringComparison.Ordinal);
-            Assert.Contains("second (process ", refused.ToString(), StringComparison.Ordinal);
+            Assert.Contains("infra1: 2 etcd ", refused.ToString(), StringComparison.Ordinal);
+            Assert.Matches(@"second \(\D*\d+", refused.ToString());
             RequireUndisturbed(observer);
         }
     }

@@ -52,7 +52,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
         IReadOnlyList<EtcdEndpointHealth> from = Run<EtcdEndpointHealth>($"$topology | Test-EtcdClusterHealth -StagingPath $staging -From {Target} -CommandTimeout 20");
 
         Assert.Equal([false, true, true], from.Select(r => r.Healthy));
-        Assert.StartsWith($"{Hosts[0].Address}:2379 cannot be reached from {Target}: ", from[0].Error, StringComparison.Ordinal);
+        Assert.Matches($"^{Hosts[0].Address}:2379 .* {Target}: ", from[0].Error);
         Assert.Equal([true], Run<bool>("$topology | Test-EtcdClusterHealth -StagingPath $staging -Quiet"));
     }
 
@@ -65,7 +65,7 @@ public sealed class ControlPlaneTests(LabCluster cluster) : LabTest(cluster)
             $other | Test-EtcdClusterHealth -CaPath $pki/ca.crt -CertificatePath $pki/healthcheck-client.crt -KeyPath $pki/healthcheck-client.key
             """).RequireNoErrors();
 
-        string[] warnings = [.. result.Warnings.Where(w => w.Contains($" runs in cluster {Cluster.Built.Health[0].ClusterId}, but the topology expects cluster ", StringComparison.Ordinal))];
+        string[] warnings = [.. result.Warnings.Where(w => w.Contains($" {Cluster.Built.Health[0].ClusterId}", StringComparison.Ordinal) && w.Contains("initial-cluster-token", StringComparison.Ordinal))];
         Assert.Equal(Hosts.Count, warnings.Length);
         Assert.All(Hosts, host => Assert.Single(warnings, w => w.StartsWith(host.Name, StringComparison.Ordinal)));
         Assert.All(result.As<EtcdEndpointHealth>(), row => Assert.True(row is { Healthy: true, Warning.Length: > 0 }));

@@ -1,3 +1,4 @@
+using System.Management.Automation;
 using EtcdHa.Lab.Tests.Lab;
 using EtcdHa.Tests.Engine;
 
@@ -14,11 +15,11 @@ public sealed class KilledRunTests(OwnClusters clusters)
     {
         using OperatorFolder other = KillWhileFilesArePlaced();
 
-        string refused = Assert.Single(other.Run(Install).Errors).ToString();
+        ErrorRecord refused = Assert.Single(other.Run(Install).Errors);
         other.Succeed("T | Unlock-EtcdHost | Out-Null; " + Install);
 
-        Assert.Contains("locked by another EtcdHa command: ", refused, StringComparison.Ordinal);
-        Assert.Contains($"{Environment.UserName}@{Environment.MachineName} (process ", refused, StringComparison.Ordinal);
+        Assert.StartsWith("HostLocked,", refused.FullyQualifiedErrorId, StringComparison.Ordinal);
+        Assert.Matches($@"{Environment.UserName}@{Environment.MachineName} \(\D*\d+", refused.ToString());
         Assert.All(LabEnvironment.Hosts(), host => Assert.Empty(
             host.Root("find / -xdev -name '.etcdha.*' -not -path '/proc/*'; cat /run/etcdha/lock 2>/dev/null || true")));
         other.RequireNoDrift();

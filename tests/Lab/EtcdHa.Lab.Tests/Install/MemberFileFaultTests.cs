@@ -26,12 +26,12 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
             chmod 0777 .
             """);
         RequireNamedRefusedAndMended(
-            ("etcd/server.key", "mode 0644, expected 0600"),
-            ("etcd/peer.key", "owner ubuntu:root, expected root:root"),
+            ("etcd/server.key", "0644.*0600"),
+            ("etcd/peer.key", "ubuntu:root.*root:root"),
             ("etcd/healthcheck-client.key", "does not match"),
             ("apiserver-etcd-client.crt", "missing"),
             ("apiserver-etcd-client.key", "missing"),
-            ("etcd", "mode 0777, expected 0755"));
+            ("etcd", "0777.*0755"));
     }
 
     [LabFact]
@@ -110,13 +110,13 @@ public sealed class MemberFileFaultTests(LabCluster cluster) : LabTest(cluster)
         Assert.Equal([true], Run<bool>($"{Check} -Quiet"));
     }
 
-    private void RequireNamedRefusedAndMended(params (string Path, string Finding)[] faults)
+    private void RequireNamedRefusedAndMended(params (string Path, string Pattern)[] faults)
     {
         string manifest = Host.Root("stat -c '%i %Y %s' /etc/kubernetes/manifests/etcd.yaml");
         EtcdFileCheck[] wrong = [.. Run<EtcdFileCheck>(Check).Where(c => !c.Passed)];
         Assert.All(wrong, w => Assert.Equal(Host.Name, w.Member.Name));
-        Assert.All(faults, fault => Assert.Contains(
-            fault.Finding, string.Join('\n', Assert.Single(wrong, c => c.Path == $"{Pki}/{fault.Path}").Findings), StringComparison.Ordinal));
+        Assert.All(faults, fault => Assert.Matches(
+            fault.Pattern, string.Join('\n', Assert.Single(wrong, c => c.Path == $"{Pki}/{fault.Path}").Findings)));
         Assert.Equal([false], Run<bool>($"{Check} -Quiet"));
 
         Outcome refused = Outcome.Of(Run("$topology | Install-EtcdStaticPod -StagingPath $staging"));

@@ -57,13 +57,14 @@ public sealed class PlanTests(OwnClusters clusters, ITestOutputHelper output) : 
         EtcdTopology changed = One<EtcdPlan>("$topology | Get-EtcdPlan -StagingPath $staging").Topology with { ExtraArgs = [new EtcdNameValue("quota-backend-bytes", "4294967296")] };
         _session.Set("changed", changed);
         Assert.Contains(
-            "ManifestFlag --quota-backend-bytes: absent, expected 4294967296",
-            _session.Run("$changed | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().As<EtcdDifference>().Select(d => d.ToString()["infra0: ".Length..]));
+            (EtcdDifferenceKind.ManifestFlag, "--quota-backend-bytes", "absent", "4294967296"),
+            _session.Run("$changed | Compare-EtcdCluster -StagingPath $staging").RequireNoErrors().As<EtcdDifference>().Select(d => (d.Kind, d.Target, d.Actual, d.Expected)));
 
         EtcdPlan plan = One<EtcdPlan>("$plan = $changed | Get-EtcdPlan -StagingPath $staging; $plan");
         Assert.Equal((3, true), (plan.Steps.Count(s => s.RestartsEtcd), plan.KeepsQuorum));
         Assert.All(plan.Steps.Where(s => s.RestartsEtcd), s => Assert.Contains("+    - --quota-backend-bytes=4294967296", s.Diff, StringComparison.Ordinal));
-        Assert.Contains("3 etcd restarts on 3 hosts; quorum is kept.", plan.Summary, StringComparison.Ordinal);
+        Assert.Equal(hosts.Select(h => h.Name), plan.Steps.Where(s => s.RestartsEtcd).Select(s => s.Member!.Name).Order());
+        Assert.All(plan.Hosts, h => Assert.True(h.IsEtcdRunning));
         EtcdEndpointHealth leader = Health(_session).Single(h => h.IsLeader == true);
         string[] before = [.. hosts.Select(h => h.Processes())];
 

@@ -47,7 +47,8 @@ public sealed class MemberTests(LabCluster cluster) : LabTest(cluster)
 
         // It is told, and nothing starts it unasked.
         EtcdDifference difference = Assert.Single(Run<EtcdDifference>("$topology | Compare-EtcdCluster -StagingPath $staging"));
-        Assert.Contains("stopped by Stop-EtcdMember", difference.Actual, StringComparison.Ordinal);
+        Assert.Equal(EtcdDifferenceKind.Process, difference.Kind);
+        Assert.Contains("Stop-EtcdMember", difference.Actual, StringComparison.Ordinal);
         Assert.Equal("MemberStopped", Refusal("Install-EtcdCluster"));
         Assert.Equal("MemberStopped", Refusal($"Restart-EtcdMember -Member {host.Name}"));
         LabEnvironment.Lab("off", host.Name);

@@ -16,7 +16,7 @@ public sealed class BuiltHostPreflightTests(LabCluster cluster) : LabTest(cluste
         EtcdHostCheck[] rows = Check();
 
         Assert.DoesNotContain(rows, r => r.Severity >= EtcdCheckSeverity.Warning);
-        Assert.Equal(9, rows.Count(r => r.Check == EtcdHostCheckKind.Port && r.Finding.Contains("'s own etcd, process ", StringComparison.Ordinal)));
+        Assert.Equal(9, rows.Count(r => r is { Check: EtcdHostCheckKind.Port, Severity: EtcdCheckSeverity.Passed, Value: not null }));
         Assert.Equal(12, rows.Count(r => r is { Check: EtcdHostCheckKind.Reachability, Severity: EtcdCheckSeverity.Passed }));
         Assert.All(rows.Where(r => r.Check == EtcdHostCheckKind.DataDirectory), r => Assert.Equal(EtcdDataOwner.ThisMember, r.Value));
         Assert.All(rows.Where(r => r.Check == EtcdHostCheckKind.Certificates), r => Assert.IsType<DateTimeOffset>(r.Value));

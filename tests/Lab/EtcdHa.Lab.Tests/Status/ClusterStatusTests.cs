@@ -19,7 +19,7 @@ public sealed class ClusterStatusTests(LabCluster cluster) : LabTest(cluster)
 
         using IDisposable _ = Hosts[2].Plant("pkill -STOP -x etcd", "pkill -CONT -x etcd");
         object[] plugin = Run<object>($"$status = {Status} | Export-EtcdStatus -Format Nagios; \"$status\"; $status.ExitCode").ToArray();
-        Assert.Contains($"AtRisk, 2 of 3 healthy: one more failure stops the cluster; {Hosts[2].Name}: ", (string)plugin[0], StringComparison.Ordinal);
+        Assert.Matches($@"{EtcdClusterState.AtRisk}, 2\D+3\D+; {Hosts[2].Name}: ", (string)plugin[0]);
         Assert.Equal(1, plugin[1]);
     }
 

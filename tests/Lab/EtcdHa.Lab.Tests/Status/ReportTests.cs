@@ -90,7 +90,7 @@ public sealed class ReportTests(LabCluster cluster) : LabTest(cluster)
         Assert.All(steps, s => Assert.Equal(JsonValueKind.Null, s.GetProperty("outcome").ValueKind));
         Assert.True(json.RootElement.GetProperty("summary").GetProperty("healthy").GetBoolean());
         Assert.Equal(3, json.RootElement.GetProperty("files").EnumerateArray().Count(f => !f.GetProperty("valid").GetBoolean() && Text(f, "path") == "/etc/kubernetes/manifests/etcd.yaml"));
-        Assert.Contains("Pending changes", text, StringComparison.Ordinal);
+        Assert.Contains("<section id=\"plan\">", text, StringComparison.Ordinal);
         Assert.Equal(before, Hosts.Select(h => h.Fingerprint()));
         Assert.Equal(staging, WorkstationFiles.Fingerprint(Cluster.Staging));
     }

@@ -57,7 +57,7 @@ public sealed class JumpHostTests : LabTest
             """).RequireNoErrors();
 
         Assert.Contains(result.As<EtcdSshHostKey>(), key => key is { Type: "ssh-ed25519", Status: EtcdSshHostKeyStatus.Known });
-        Assert.Contains(result.Verbose, text => text.EndsWith($" ubuntu@{Hosts[1].Address} through ubuntu@{Hosts[0].Address}", StringComparison.Ordinal));
+        Assert.Contains(result.Verbose, text => text.Contains($" ubuntu@{Hosts[1].Address} ", StringComparison.Ordinal) && text.EndsWith($" ubuntu@{Hosts[0].Address}", StringComparison.Ordinal));
     }
 
     [LabFact]

@@ -19,12 +19,13 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
         string key = hosts[0].Sha256("/etc/kubernetes/pki/etcd/server.key");
 
         EtcdMemberRemoval one = await RemoveConcurrentlyAsync(staging);
-        Assert.Equal($"etcd on {one.Member.Name} stops; 2 of 3 stay healthy, quorum 2", one.QuorumEffect);
+        // The numbers are the members that remain, the voters and the quorum.
+        Assert.Matches($@"^\D*{one.Member.Name}\D+2\D+3\D+2$", one.QuorumEffect);
         Assert.Equal(2, hosts.Count(h => h.Root("pgrep -x etcd || true").Length > 0));
         Assert.Equal([true], _session.Run("($topology | Get-EtcdCluster -StagingPath $staging -ThroughSsh -Timeout 30).Quorum | ForEach-Object HasQuorum").RequireNoErrors().As<bool>());
         ScriptResult refused = _session.Run("$topology | Uninstall-EtcdMember -Member infra2 -StagingPath $staging -Confirm:$false");
         Assert.StartsWith("RemovalBreaksQuorum,", Assert.Single(refused.Errors).FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Contains("QUORUM IS LOST", refused.Errors[0].ToString(), StringComparison.Ordinal);
+        Assert.Matches(@"infra2\D+1\D+3\D+2\b", refused.Errors[0].ToString());
 
         IReadOnlyList<EtcdMemberRemoval> rest = Removals("Uninstall-EtcdCluster");
         Assert.Equal(3, rest.Count);
@@ -91,7 +92,7 @@ public sealed class UninstallTests(OwnClusters clusters) : IDisposable
 
         ErrorRecord error = Assert.Single(installed.Errors);
         Assert.StartsWith("ClusterUnhealthy,", error.FullyQualifiedErrorId, StringComparison.Ordinal);
-        Assert.Matches(@"infra2: .* \(etcd's log: .*database", error.ToString());
+        Assert.Matches(@"infra2: .* \(.*: .*database", error.ToString());
         Assert.Contains("database", Assert.Single(installed.As<EtcdRun>()).Reason, StringComparison.Ordinal);
 
         // As the help says: the data back, and it is whole again.

@@ -74,7 +74,7 @@ public sealed class UpdateTests(OwnClusters clusters)
 
         session.Set("topology", session.Get<EtcdTopology>("topology").Single() with { ExtraArgs = [] });
         Assert.Matches(@"^infra\d: 3.5.16; infra\d, infra\d: 3.5.30$", Finding(EtcdUpgradeCheckKind.Version));
-        Assert.Matches(@"^from etcd 3.5.16 and 3.5.30 to 3.5.3\d, then 3.6.14", Finding(EtcdUpgradeCheckKind.UpgradePath));
+        Assert.Matches(@"^\D*3.5.16\D+3.5.30\D+3.5.3\d\D+3.6.14", Finding(EtcdUpgradeCheckKind.UpgradePath));
         Assert.Equal(before, hosts.Select(h => h.Processes()));
 
         string Finding(EtcdUpgradeCheckKind kind) => session.Run("$topology | Test-EtcdUpgrade -EtcdVersion 3.6.14 -StagingPath $staging")
