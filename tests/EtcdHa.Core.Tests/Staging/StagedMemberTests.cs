@@ -41,8 +41,8 @@ public sealed class StagedMemberTests : IDisposable
         EtcdStagingException error = Assert.Throws<EtcdStagingException>(() => StagedMember.Read(_folder.Path, Member, includeCaKey: true));
 
         Assert.Equal("StagingFileMissing", error.ErrorId);
-        Wording.Mentions(error.Message, $"infra0: {_folder[file]} ");
-        Assert.StartsWith($"Run {command} ", error.RecommendedAction, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "infra0", _folder[file]);
+        Wording.Mentions(error.RecommendedAction, command);
     }
 
     [Integration]

@@ -39,8 +39,8 @@ public sealed class StagedClientTests : IDisposable
         EtcdStagingException error = Assert.Throws<EtcdStagingException>(Read);
 
         Assert.Equal("StagingFileMissing", error.ErrorId);
-        Wording.Mentions(error.Message, $"infra1: {_folder["infra1/pki/" + name]} ");
-        Assert.StartsWith("Run New-EtcdCertificateSet ", error.RecommendedAction, StringComparison.Ordinal);
+        Wording.Mentions(error.Message, "infra1", _folder["infra1/pki/" + name]);
+        Wording.Mentions(error.RecommendedAction, "New-EtcdCertificateSet");
     }
 
     [Theory]

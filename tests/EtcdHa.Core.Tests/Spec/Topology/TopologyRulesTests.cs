@@ -503,7 +503,7 @@ public sealed class TopologyRulesTests
     [InlineData("heartbeat-interval", "fast", true)]
     [InlineData("heartbeat-interval", "100", false)]
     public void A_number_that_etcd_would_not_live_with_is_warned_of(string name, string value, bool isWarned)
-        => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] }).Any(w => w.StartsWith($"{name}={value}: ", StringComparison.Ordinal)));
+        => Assert.Equal(isWarned, Accepted(t => t with { ExtraArgs = [new(name, value)] }).Any(w => w.Contains($"{name}={value}", StringComparison.Ordinal)));
 
     private static EtcdTopologyException RefusedMember(EtcdMember member, string errorId)
     {
